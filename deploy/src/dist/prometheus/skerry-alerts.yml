@@ -57,3 +57,10 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has lost something"
           description: "Good copies take its place by themselves. Where it happens again, replace the disk."
+
+      - alert: SkerryDiskLost
+        expr: skerry_storage_disks_lost > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has left out one of its disks"
+          description: "skerry health says which and why. Replace it, and start the node again."

@@ -36,7 +36,7 @@ public final class NodeLedger {
   /// @param skewMillis how far its clock is ahead of the leader's
   /// @param certificateLeft how long its certificate is valid still; empty: not told
   /// @param keys master keys that a metadata server has
-  /// @param damage what is wrong with its rows; empty if nothing is known
+  /// @param damage what is wrong with its rows, or disks that it has lost; empty if nothing
   public record Report(
       Node.Space space,
       long skewMillis,

@@ -5,8 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What is wrong with the machines of the servers: disks of metadata servers, all clocks and
-/// certificates.
+/// What is wrong with the machines of the servers: disks, clocks and certificates.
 final class ServerHealth {
   /// Months after the next certificate should have come.
   private static final Duration SOON = Duration.ofDays(30);
@@ -47,6 +46,7 @@ final class ServerHealth {
         String subject =
             (node.role() == io.skerry.proto.types.Role.WORKER ? "worker " : "storage node ")
                 + node.name();
+        addLostDisks(subject, report.get().damage(), problems);
         String doing = "it serves on, since rights go by the leader's time; it may not start again";
         addClock(subject, report.get().skewMillis() - right, doing, problems);
         addCertificate(subject, report.get(), problems);
@@ -78,6 +78,18 @@ final class ServerHealth {
               "stop it, move the whole directory of that group away and start it again: it then"
                   + " takes the state from the others. See what the disk says of itself"
                   + " (smartctl)"));
+    }
+  }
+
+  private static void addLostDisks(
+      String subject, String lost, List<HealthCheck.Problem> problems) {
+    if (!lost.isEmpty()) {
+      problems.add(
+          new HealthCheck.Problem(
+              subject,
+              "not all of its disks are in use: " + lost,
+              "it serves from the others, and fetches what it lacks as far as they have room",
+              "replace the disk, or take it out of data in storage.yaml; then restart the node"));
     }
   }
 

@@ -45,6 +45,7 @@ public final class MembershipHandlers
   private static final Duration SKEW_MAX = Duration.ofSeconds(30);
 
   private static final int REPORTS_MAX = 4_096;
+  private static final int LOST_CHARS_MAX = 2_000;
 
   /// While there is more to do than fits into one answer.
   private static final int NEXT_MILLIS_BUSY = 100;
@@ -113,7 +114,7 @@ public final class MembershipHandlers
                       request.getMasterKeysList(),
                       request.getMasterVersion(),
                       request.getKeyProblem()),
-                  request.getDamage());
+                  metadata ? request.getDamage() : lostDisks(request));
           if (metadata) {
             return certificates.with(root, request, identity, peers.reply(request, report));
           }
@@ -146,6 +147,13 @@ public final class MembershipHandlers
               .formatted(identity.principal(), request.getRole(), request.getName()));
     }
     access.refuseGone(identity);
+  }
+
+  /// As one line of bounded length, whatever a node sends.
+  private static String lostDisks(HeartbeatRequest request) {
+    String all = String.join("; ", request.getLostDisksList());
+    String told = all.length() > LOST_CHARS_MAX ? all.substring(0, LOST_CHARS_MAX) + "..." : all;
+    return told.replaceAll("\\p{Cntrl}", " ");
   }
 
   private Optional<Duration> certificateLeft(HeartbeatRequest request) {

@@ -1,6 +1,5 @@
 package io.skerry.storage.chunk;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -10,9 +9,6 @@ import java.util.function.Function;
 public interface ChunkStore extends AutoCloseable {
   /// The sealed chunk, if it is here.
   Optional<ChunkRecord> find(ChunkKey key);
-
-  /// Keys of the chunks behind one, in order; those whose rows are damaged are among them.
-  List<ChunkKey> behind(ChunkKey last, int max);
 
   /// Begins to write a chunk that is not here. Only one write of a chunk is under way at a time.
   ///
@@ -42,19 +38,8 @@ public interface ChunkStore extends AutoCloseable {
   /// Answers a question about everything that is here, from one moment.
   <T> T look(Function<Holdings, T> question);
 
-  /// Whether blocks of small chunks may be moved to free the room that deleted ones have left
-  /// between them; not allowed at first. A damaged one that is met then ends all writes, so
-  /// somebody should have read them before.
-  void gather(boolean allowed);
-
   /// Why the store cannot be trusted with writes any more, once the disk has failed.
   Optional<String> failure();
-
-  /// Bytes on disk, about.
-  long bytes();
-
-  /// Number of chunks, about.
-  long chunks();
 
   @Override
   void close();

@@ -2,7 +2,7 @@ package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// Room for chunks on the node's disk.
+/// Room for chunks on a disk, or on all of a node.
 ///
 /// @param capacityBytes that the node offers
 /// @param freeBytes that may still be written; what is reserved is not free
@@ -19,6 +19,11 @@ public record Space(long capacityBytes, long freeBytes) {
     long capacity = offeredBytes == 0 ? disk.totalBytes() : offeredBytes;
     long free = Math.min(disk.usableBytes() - reserveBytes, capacity - usedBytes);
     return new Space(capacity, Math.max(0, free));
+  }
+
+  /// Together with that of another disk.
+  public Space plus(Space other) {
+    return new Space(capacityBytes + other.capacityBytes, freeBytes + other.freeBytes);
   }
 
   /// Whether new chunks may be written.

@@ -13,7 +13,6 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.IncarnationMemory;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
-import io.skerry.storage.chunk.Space;
 import io.skerry.storage.codec.MembershipMessages;
 import io.skerry.storage.transfer.PeerChannels;
 import java.io.IOException;
@@ -40,7 +39,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
   private final KeptServers servers;
   private final CertificateRenewal certificate;
   private final IncarnationMemory incarnations;
-  private final Supplier<Space> space;
+  private final Supplier<DiskReport> disks;
   private final LongSupplier nanoClock;
   private final Clock clock;
   private final Pace pace = new Pace();
@@ -57,7 +56,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
       KeptServers metadataServers,
       CertificateRenewal certificate,
       IncarnationMemory incarnations,
-      Supplier<Space> space,
+      Supplier<DiskReport> disks,
       LongSupplier nanoClock,
       Clock clock) {
     this.profile = profile;
@@ -65,7 +64,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     this.servers = metadataServers;
     this.certificate = certificate;
     this.incarnations = incarnations;
-    this.space = space;
+    this.disks = disks;
     this.nanoClock = nanoClock;
     this.clock = clock;
   }
@@ -120,7 +119,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
   }
 
   private Membership beat(boolean stopping) throws IOException {
-    Space now = space.get();
+    DiskReport now = disks.get();
     long[] sentAt = new long[1];
     HeartbeatReply reply =
         leader.call(
@@ -148,7 +147,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     }
   }
 
-  private HeartbeatRequest request(Space now, boolean stopping) {
+  private HeartbeatRequest request(DiskReport now, boolean stopping) {
     return HeartbeatRequest.newBuilder()
         .setCluster(profile.cluster())
         .setName(profile.name())
@@ -157,8 +156,9 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
         .setRack(profile.rack())
         .setAddress(profile.address())
         .setIncarnation(incarnations.newest())
-        .setCapacityBytes(now.capacityBytes())
-        .setFreeBytes(now.freeBytes())
+        .setCapacityBytes(now.space().capacityBytes())
+        .setFreeBytes(now.space().freeBytes())
+        .addAllLostDisks(now.lost())
         .setClockMillis(clock.millis())
         .setCertificateEndsMillis(certificate.ends().toEpochMilli())
         .setCertificate(certificate.offer())

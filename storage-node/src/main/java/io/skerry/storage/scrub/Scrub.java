@@ -5,6 +5,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.DiskStore;
 import io.skerry.storage.chunk.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,8 +19,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads every chunk of the node in its turn, those that somebody doubts at once, and notes which
-/// are damaged. One thread, which sleeps as long as its pace wants.
+/// Reads every chunk of a disk in its turn, those that somebody doubts at once, and notes which are
+/// damaged. One thread, which sleeps as long as its pace wants.
 public final class Scrub implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Scrub.class);
   private static final int KEYS_AT_ONCE = 256;
@@ -33,7 +34,7 @@ public final class Scrub implements AutoCloseable {
   /// A copy that is being replaced or deleted looks damaged, too, but only once.
   private static final int READS = 2;
 
-  private final ChunkStore store;
+  private final DiskStore store;
   private final DamagedCopies damaged;
   private final Doubts doubts;
   private final ScrubPace pace;
@@ -54,13 +55,14 @@ public final class Scrub implements AutoCloseable {
 
   /// What goes on around it.
   ///
+  /// @param node the chunks of all disks: who is free first reads what somebody doubts
   /// @param busy whether clients are being served
   /// @param paused whether only what somebody doubts is to be read
-  public record Around(BooleanSupplier busy, BooleanSupplier paused) {}
+  public record Around(ChunkStore node, BooleanSupplier busy, BooleanSupplier paused) {}
 
   /// @param file that keeps how far it is
   public Scrub(
-      ChunkStore store,
+      DiskStore store,
       DamagedCopies damaged,
       Doubts doubts,
       ScrubPace pace,
@@ -211,10 +213,11 @@ public final class Scrub implements AutoCloseable {
   /// What is wrong with the copy, if something is.
   private Optional<String> fault(ChunkKey key, LongSupplier bytesPerSecond) {
     try {
-      Optional<ChunkRecord> chunk = store.find(key);
+      Optional<ChunkRecord> chunk = around.node().find(key);
       chunk.ifPresent(
           copy ->
-              Verification.verify(store, copy, bytes -> read(bytes, bytesPerSecond.getAsLong())));
+              Verification.verify(
+                  around.node(), copy, bytes -> read(bytes, bytesPerSecond.getAsLong())));
       return Optional.empty();
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
@@ -250,6 +253,11 @@ public final class Scrub implements AutoCloseable {
     } catch (IOException e) {
       log.atWarn().addKeyValue("file", file).addKeyValue("why", e).log("progress-not-kept");
     }
+  }
+
+  /// Whether its disk has not failed.
+  public boolean atWork() {
+    return store.failure().isEmpty();
   }
 
   /// Bytes read since the node started.

@@ -18,19 +18,14 @@ import java.util.List;
 /// @param last chunk that it has read
 record ScrubProgress(
     long beganMillis, long endedMillis, boolean under, boolean sound, ChunkKey last) {
-  static final ScrubProgress NONE = new ScrubProgress(0, 0, false, false, first());
+  static final ScrubProgress NONE = new ScrubProgress(0, 0, false, false, ChunkKey.BEFORE_ALL);
 
   private static final String HEADING = "skerry-storage-scrub-v1";
   private static final int FIELDS = 7;
   private static final int HEX = 16;
 
-  /// Before every chunk that there can be.
-  private static ChunkKey first() {
-    return new ChunkKey(0, new ChunkId(0, 0));
-  }
-
   ScrubProgress begun(long nowMillis) {
-    return new ScrubProgress(nowMillis, endedMillis, true, sound, first());
+    return new ScrubProgress(nowMillis, endedMillis, true, sound, ChunkKey.BEFORE_ALL);
   }
 
   ScrubProgress at(ChunkKey chunk) {
@@ -38,7 +33,7 @@ record ScrubProgress(
   }
 
   ScrubProgress ended(long nowMillis) {
-    return new ScrubProgress(beganMillis, nowMillis, false, sound, first());
+    return new ScrubProgress(beganMillis, nowMillis, false, sound, ChunkKey.BEFORE_ALL);
   }
 
   ScrubProgress sound(boolean now) {

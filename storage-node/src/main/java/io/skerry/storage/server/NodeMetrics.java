@@ -8,7 +8,10 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.skerry.storage.disks.DiskSet;
+import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.storage.traffic.TrafficCounters;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 
@@ -41,8 +44,14 @@ final class NodeMetrics implements AutoCloseable {
     collections.bindTo(registry);
   }
 
-  void counter(String name, String description, String unit, LongAdder adder) {
-    FunctionCounter.builder(name, adder, LongAdder::doubleValue)
+  private void counter(String name, String description, String unit, LongAdder adder) {
+    counter(name, description, unit, List.of(adder));
+  }
+
+  /// Of several together.
+  void counter(String name, String description, String unit, List<LongAdder> adders) {
+    // The registry holds the object that it is given weakly, and the function for good.
+    FunctionCounter.builder(name, this, _ -> adders.stream().mapToDouble(LongAdder::sum).sum())
         .description(description)
         .baseUnit(unit.isEmpty() ? null : unit) // an empty one would leave its mark in the name
         .register(registry);
@@ -50,6 +59,23 @@ final class NodeMetrics implements AutoCloseable {
 
   void gauge(String name, String description, DoubleSupplier value) {
     Gauge.builder(name, value::getAsDouble).description(description).register(registry);
+  }
+
+  /// What lies on all disks together, and their room.
+  void describe(DiskSet disks) {
+    gauge(
+        "skerry.storage.chunks", "Chunks on disk, about", () -> disks.sum(RocksChunkStore::chunks));
+    gauge(
+        "skerry.storage.stored.bytes",
+        "Bytes on disk, about",
+        () -> disks.sum(RocksChunkStore::bytes));
+    gauge(
+        "skerry.storage.content.bytes",
+        "Bytes that users have in the chunks on disk, before compression",
+        () -> disks.sum(RocksChunkStore::contentBytes));
+    gauge("skerry.storage.disk.free.bytes", "Room left", () -> disks.space().freeBytes());
+    gauge("skerry.storage.disk.capacity.bytes", "Room", () -> disks.space().capacityBytes());
+    gauge("skerry.storage.disks.lost", "Disks that are left out", () -> disks.lost().size());
   }
 
   String text() {

@@ -1,10 +1,12 @@
 package io.skerry.storage.server;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.scrub.ScrubPace;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// @param advertise host:port under which clients and other nodes reach it
 /// @param statusListen host:port of health and metrics; loopback unless somebody must see it
 ///   elsewhere
-/// @param data directory of the chunks
-/// @param capacityBytes what the node may use of the disk; default 0: all of it
-/// @param minFreeBytes what stays free on the disk; default 0: the smaller of 10 % and 2 GiB
+/// @param data directories of the chunks, one on each disk
+/// @param capacityBytes what the node may use of each disk; default 0: all of it
+/// @param minFreeBytes what stays free on each disk; default 0: the smaller of 10 % and 2 GiB
 /// @param scrubSeconds in which every chunk is read and verified at least once; default 0: 28 days
-/// @param scrubBytesPerSecond that are read for that at most; default 0: 64 MiB
+/// @param scrubBytesPerSecond that are read for that from each disk at most; default 0: 64 MiB
 /// @param metadataServers host:port of each
 /// @param tls where certificate and key are
 public record StorageConfig(
@@ -43,7 +46,7 @@ public record StorageConfig(
     Address listen,
     Address advertise,
     Address statusListen,
-    Path data,
+    List<Path> data,
     long capacityBytes,
     long minFreeBytes,
     long scrubSeconds,
@@ -56,7 +59,12 @@ public record StorageConfig(
   private static final long SCRUB_BYTES_DEFAULT = 64 << 20;
 
   public StorageConfig {
+    data = List.copyOf(data);
     metadataServers = List.copyOf(metadataServers);
+  }
+
+  DiskSet.Spec disks() {
+    return new DiskSet.Spec(cluster, node, data, capacityBytes, minFreeBytes);
   }
 
   /// How the node reads its chunks again.
@@ -158,7 +166,8 @@ public record StorageConfig(
       @JsonProperty("listen") @Nullable String listen,
       @JsonProperty("advertise") @Nullable String advertise,
       @JsonProperty("statusListen") @Nullable String statusListen,
-      @JsonProperty("data") @Nullable String data,
+      @JsonProperty("data") @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+          @Nullable List<String> data,
       @JsonProperty("capacityBytes") long capacityBytes,
       @JsonProperty("minFreeBytes") long minFreeBytes,
       @JsonProperty("scrubSeconds") long scrubSeconds,
@@ -176,7 +185,7 @@ public record StorageConfig(
           Address.parse("listen", required("listen", listen)),
           Address.parse("advertise", required("advertise", advertise)),
           Address.parse("statusListen", required("statusListen", statusListen)),
-          base.resolve(required("data", data)),
+          directories(base),
           notNegative("capacityBytes", capacityBytes),
           notNegative("minFreeBytes", minFreeBytes),
           notNegative("scrubSeconds", scrubSeconds),
@@ -186,6 +195,28 @@ public record StorageConfig(
               base.resolve(required("tls.certificate", files.certificate)),
               base.resolve(required("tls.key", files.key)),
               base.resolve(required("tls.authority", files.authority))));
+    }
+
+    private List<Path> directories(Path base) throws StartRefusedException {
+      if (data == null || data.isEmpty()) {
+        throw new StartRefusedException("key data is missing");
+      }
+      List<Path> directories = new ArrayList<>();
+      for (String written : data) {
+        Path next = base.resolve(required("data", written));
+        for (Path earlier : directories) {
+          if (inside(next, earlier) || inside(earlier, next)) {
+            throw new StartRefusedException(
+                "data: " + earlier + " and " + next + " overlap; name one directory on each disk");
+          }
+        }
+        directories.add(next);
+      }
+      return directories;
+    }
+
+    private static boolean inside(Path inner, Path outer) {
+      return inner.normalize().startsWith(outer.normalize());
     }
 
     private List<String> servers() throws StartRefusedException {

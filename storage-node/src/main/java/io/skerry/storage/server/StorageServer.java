@@ -6,7 +6,8 @@ import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
-import io.skerry.storage.chunk.Space;
+import io.skerry.storage.disks.DiskSet;
+import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.GroupLoops;
 import io.skerry.storage.heartbeat.MembershipLoop;
 import io.skerry.storage.heartbeat.NodeProfile;
@@ -19,6 +20,7 @@ import io.skerry.storage.scrub.DamagedCopies;
 import io.skerry.storage.scrub.Doubts;
 import io.skerry.storage.scrub.Scrub;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
@@ -31,6 +33,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,9 +75,9 @@ public final class StorageServer implements AutoCloseable {
   private final TrafficCounters counters = new TrafficCounters();
   private final DamagedCopies damaged = new DamagedCopies(System::nanoTime);
   private final Doubts doubts = new Doubts(System::nanoTime);
-  private final DataDirectory data;
+  private final DiskSet disks;
   private final MembershipLoop membership;
-  private final Scrub scrub;
+  private final List<Scrub> scrubs;
   private final ChunkPort port;
   private final StatusEndpoint status;
   private final CompletableFuture<Membership> ready;
@@ -86,26 +89,29 @@ public final class StorageServer implements AutoCloseable {
     ChunkPort.tryOut(config.statusListen());
     boolean started = false;
     try {
-      data =
-          kept(
-              DataDirectory.open(
-                  config.data(), config.cluster(), config.node(), Clock.systemUTC()));
-      SpaceGauge space =
-          new SpaceGauge(data, config.capacityBytes(), config.minFreeBytes(), System::nanoTime);
+      disks = kept(DiskSet.open(config.disks(), Clock.systemUTC()));
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
       KeptServers metadata =
-          new KeptServers(config.metadataServers(), config.data(), new ServersLog());
+          new KeptServers(
+              config.metadataServers(),
+              disks.directories().getFirst().directory(),
+              new ServersLog());
       PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
-      membership = kept(membership(tls, leaders, metadata, space));
+      membership = kept(membership(tls, leaders, metadata));
       TaskDesk desk =
           kept(
               new TaskDesk(
-                  data.store(), fetcher(peers, timer), membership, space, counters, damaged));
+                  disks.store(),
+                  fetcher(peers, timer),
+                  membership,
+                  disks::space,
+                  counters,
+                  damaged));
       GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk));
-      ChunkCalls calls = calls(space, workers, timer);
-      scrub = kept(scrub(calls));
+      ChunkCalls calls = calls(workers, timer);
+      scrubs = disks.directories().stream().map(disk -> kept(scrub(disk, calls))).toList();
       port =
           kept(
               ChunkPort.open(
@@ -116,8 +122,9 @@ public final class StorageServer implements AutoCloseable {
                   workers));
       NodeMetrics metrics = kept(new NodeMetrics(counters));
       describe(metrics, calls, desk, groups);
-      ready = membership.start(() -> data.store().failure().isPresent(), groups::follow);
-      scrub.start();
+
+      ready = membership.start(() -> disks.store().failure().isPresent(), groups::follow);
+      scrubs.forEach(Scrub::start);
       status = kept(StatusEndpoint.start(config.statusListen(), this::health, metrics::text));
       started = true;
     } finally {
@@ -127,29 +134,28 @@ public final class StorageServer implements AutoCloseable {
     }
   }
 
-  private MembershipLoop membership(
-      MutualTls tls, PeerChannels leaders, KeptServers metadata, SpaceGauge space) {
+  private MembershipLoop membership(MutualTls tls, PeerChannels leaders, KeptServers metadata) {
     Clock clock = Clock.systemUTC();
     return new MembershipLoop(
         profile(),
         leaders,
         metadata,
         new CertificateRenewal(tls, config.tls().certificate(), clock),
-        data,
-        () -> reported(space),
+        disks,
+        this::reported,
         System::nanoTime,
         clock);
   }
 
   /// A node whose disk hangs reports nothing until it answers again, so that others are used.
-  private Space reported(SpaceGauge space) {
-    data.store()
+  private DiskReport reported() {
+    disks
         .silence()
         .ifPresent(
             why -> {
               throw new ChunkRefusedException(ErrorCode.NOT_SERVING, why);
             });
-    return space.get();
+    return new DiskReport(disks.space(), disks.lost());
   }
 
   private static Onward onward(PeerChannels peers, ScheduledExecutorService timer) {
@@ -161,7 +167,7 @@ public final class StorageServer implements AutoCloseable {
   private ChunkFetcher fetcher(PeerChannels peers, ScheduledExecutorService timer) {
     StallWatch sources = new StallWatch(SOURCE_PATIENCE, System::nanoTime);
     sources.start(timer);
-    return new ChunkFetcher(data.store(), peers, counters, damaged, sources);
+    return new ChunkFetcher(disks.store(), peers, counters, damaged, sources);
   }
 
   /// Starts a node. It serves as soon as the cluster has taken it.
@@ -196,17 +202,17 @@ public final class StorageServer implements AutoCloseable {
     }
   }
 
-  /// Waits until the disk has failed and the cluster knows it: for ever if all goes well.
+  /// Waits until all disks have failed and the cluster knows it: for ever if all goes well.
   ///
   /// @return why
   public String awaitFailure() {
     membership.gone().join();
-    return data.store().failure().orElse("the disk has failed");
+    return disks.store().failure().orElse("the disk has failed");
   }
 
   /// After a failure: notes that everything is to be read again. May hang like the disk.
   void prepareNextStart() {
-    scrub.close();
+    scrubs.forEach(Scrub::close);
   }
 
   /// The port of the chunk service.
@@ -256,8 +262,7 @@ public final class StorageServer implements AutoCloseable {
     }
   }
 
-  private ChunkCalls calls(
-      SpaceGauge space, ExecutorService workers, ScheduledExecutorService timer) {
+  private ChunkCalls calls(ExecutorService workers, ScheduledExecutorService timer) {
     int streams =
         (int)
             Math.clamp(
@@ -265,9 +270,9 @@ public final class StorageServer implements AutoCloseable {
     StallWatch stalls = new StallWatch(STALL_PATIENCE, System::nanoTime);
     stalls.start(timer);
     return new ChunkCalls(
-        data.store(),
+        disks.store(),
         membership,
-        space,
+        disks::space,
         new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
         new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
         new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
@@ -278,33 +283,24 @@ public final class StorageServer implements AutoCloseable {
         System::nanoTime);
   }
 
-  private Scrub scrub(ChunkCalls calls) {
+  private Scrub scrub(DataDirectory disk, ChunkCalls calls) {
     return new Scrub(
-        data.store(),
+        disk.store(),
         damaged,
         doubts,
         config.scrubPace(),
         new Scrub.Around(
+            disks.store(),
             () ->
                 calls.reads().admitted() + calls.writes().admitted() + calls.puts().admitted() > 0,
             () -> membership.serving().filter(Membership::scrubPaused).isPresent()),
-        config.data().resolve("scrub"),
+        disk.directory().resolve("scrub"),
         Clock.systemUTC());
   }
 
   private void describe(NodeMetrics metrics, ChunkCalls calls, TaskDesk desk, GroupLoops groups) {
     metrics.gauge("skerry.storage.serving", "1 while the node serves", () -> serving() ? 1 : 0);
-    metrics.gauge("skerry.storage.chunks", "Chunks on disk, about", () -> data.store().chunks());
-    metrics.gauge(
-        "skerry.storage.stored.bytes", "Bytes on disk, about", () -> data.store().bytes());
-    metrics.gauge(
-        "skerry.storage.content.bytes",
-        "Bytes that users have in the chunks on disk, before compression",
-        () -> data.store().contentBytes());
-    metrics.gauge(
-        "skerry.storage.disk.free.bytes", "Room left", () -> calls.space().get().freeBytes());
-    metrics.gauge(
-        "skerry.storage.disk.capacity.bytes", "Room", () -> calls.space().get().capacityBytes());
+    metrics.describe(disks);
     metrics.gauge(
         "skerry.storage.writes.active",
         "Writes under way",
@@ -318,31 +314,35 @@ public final class StorageServer implements AutoCloseable {
     metrics.gauge(
         "skerry.storage.commits.waiting",
         "Writes that wait for the disk",
-        () -> data.store().waitingCommits());
+        () -> disks.sum(RocksChunkStore::waitingCommits));
     metrics.gauge("skerry.storage.tasks.queued", "Instructions to do", desk::queued);
     metrics.gauge("skerry.storage.tasks.unreported", "Results to report", groups::unreported);
+
     metrics.counter(
         "skerry.storage.scrub.read",
         "Sealed bytes read to verify them",
         "bytes",
-        scrub.bytesRead());
+        scrubs.stream().map(Scrub::bytesRead).toList());
     metrics.counter(
-        "skerry.storage.scrub.damaged", "Damaged copies found on the disk", "", scrub.found());
+        "skerry.storage.scrub.damaged",
+        "Damaged copies found on the disk",
+        "",
+        scrubs.stream().map(Scrub::found).toList());
     metrics.gauge(
         "skerry.storage.damaged.copies", "Damaged copies not replaced yet", damaged::size);
     metrics.gauge(
         "skerry.storage.scrub.ended.seconds",
         "When all chunks had been read for the last time, in seconds since 1970; 0: never",
-        () -> scrub.endedMillis() / 1_000.0);
+        () -> allReadMillis() / 1_000.0);
   }
 
   private boolean serving() {
-    return membership.serving().isPresent() && data.store().failure().isEmpty();
+    return membership.serving().isPresent() && disks.store().failure().isEmpty();
   }
 
   private Map<String, Object> health() {
-    Optional<String> failure = data.store().failure();
-    Optional<String> silence = data.store().silence();
+    Optional<String> failure = disks.store().failure();
+    Optional<String> silence = disks.silence();
     Map<String, Object> health = new LinkedHashMap<>();
     if (failure.isPresent()) {
       health.put("status", "failed");
@@ -361,13 +361,18 @@ public final class StorageServer implements AutoCloseable {
     health.put("role", "storage");
     health.put("site", config.site());
     membership.serving().ifPresent(member -> health.put("id", member.node()));
-    health.put("allChunksRead", scrub.endedMillis() == 0 ? "never" : lastRead());
+    health.put("allChunksRead", allReadMillis() == 0 ? "never" : lastRead());
+    health.put("lostDisks", disks.lost());
     health.put("damagedCopies", damaged.named(DAMAGED_NAMED_MAX));
     return health;
   }
 
+  private long allReadMillis() {
+    return scrubs.stream().filter(Scrub::atWork).mapToLong(Scrub::endedMillis).min().orElse(0);
+  }
+
   private String lastRead() {
-    return Instant.ofEpochMilli(scrub.endedMillis()).toString();
+    return Instant.ofEpochMilli(allReadMillis()).toString();
   }
 
   /// Leaves the cluster, lets calls under way end, closes the store.

@@ -192,6 +192,10 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
     return directory.toString();
   }
 
+  public Path directory() {
+    return directory;
+  }
+
   public RocksChunkStore store() {
     return store;
   }

@@ -6,8 +6,8 @@ import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.ChunkWrite;
+import io.skerry.storage.chunk.DiskStore;
 import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.chunk.SealedRun;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The chunks of one data directory.
-public final class RocksChunkStore implements ChunkStore {
+public final class RocksChunkStore implements DiskStore {
   /// Sealed bytes up to which a chunk goes through the write-ahead log.
   static final int SMALL_SEALED_BYTES_MAX = 256 * 1024;
 
@@ -48,6 +48,12 @@ public final class RocksChunkStore implements ChunkStore {
   private static final int VALUE_BYTES_MAX =
       BlockValue.HEADER_BYTES + SealedLayout.BLOCK_BYTES_MAX + SealedLayout.TAG_BYTES;
 
+  /// Memory for reads and writes goes by the threads at work, however many disks there are.
+  private static final ArrayPool RUNS = new ArrayPool(IDLE_RUNS_BYTES_MAX);
+
+  private static final ThreadLocal<ByteBuffer> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VALUE_BYTES_MAX));
+
   private final ChunkDatabase database;
   private final ChunkTotals totals = new ChunkTotals();
   private final ChunkCount count;
@@ -59,9 +65,6 @@ public final class RocksChunkStore implements ChunkStore {
   private final Set<ChunkKey> underWay = ConcurrentHashMap.newKeySet();
   private final RecentlyDeleted deleted = new RecentlyDeleted();
   private final AtomicLong fileNumber = new AtomicLong();
-  private final ArrayPool runs = new ArrayPool(IDLE_RUNS_BYTES_MAX);
-  private final ThreadLocal<ByteBuffer> scratch =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VALUE_BYTES_MAX));
 
   RocksChunkStore(ChunkDatabase database, Path files, Path temporary, Clock clock) {
     this.database = database;
@@ -150,13 +153,13 @@ public final class RocksChunkStore implements ChunkStore {
           ErrorCode.INVALID_ARGUMENT, chunk.key() + " has " + total + " blocks");
     }
     int sealedBytes = sealedBytes(chunk, firstBlock, blocks);
-    byte[] bytes = runs.take(BlockValue.HEADER_BYTES + sealedBytes);
+    byte[] bytes = RUNS.take(BlockValue.HEADER_BYTES + sealedBytes);
     return new RunReader(database, chunk, bytes).read(firstBlock, blocks);
   }
 
   @Override
   public void release(SealedRun run) {
-    runs.giveBack(run.payload().array());
+    RUNS.giveBack(run.payload().array());
   }
 
   private static int sealedBytes(ChunkRecord chunk, int firstBlock, int blocks) {
@@ -299,6 +302,11 @@ public final class RocksChunkStore implements ChunkStore {
     return database.outOfSpace();
   }
 
+  /// Whether a chunk is being written or deleted.
+  public boolean underWay(ChunkKey key) {
+    return underWay.contains(key);
+  }
+
   /// Writes that wait for the disk.
   public int waitingCommits() {
     return commits.waiting();
@@ -318,7 +326,7 @@ public final class RocksChunkStore implements ChunkStore {
 
   /// Room for one value, of the calling thread.
   ByteBuffer scratch() {
-    return scratch.get();
+    return SCRATCH.get();
   }
 
   Path temporaryFile(ChunkKey key) {

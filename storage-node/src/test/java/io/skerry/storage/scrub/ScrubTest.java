@@ -65,7 +65,7 @@ final class ScrubTest {
               damaged,
               doubts,
               new ScrubPace(period, bytesPerSecond),
-              new Scrub.Around(() -> false, paused::get),
+              new Scrub.Around(data.store(), () -> false, paused::get),
               folder.resolve("scrub"),
               Clock.systemUTC());
       scrub.start();

@@ -28,6 +28,7 @@ import io.skerry.storage.chunk.IncarnationMemory;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.MembershipLoop;
 import io.skerry.storage.heartbeat.NodeProfile;
 import io.skerry.storage.heartbeat.ServersLog;
@@ -175,7 +176,7 @@ final class MembershipTest {
                 new KeptServers(List.of(metadata.address()), folder, new ServersLog()),
                 new CertificateRenewal(tls, folder.resolve("unused"), Clock.systemUTC()),
                 incarnations,
-                () -> new Space(1, 1),
+                () -> new DiskReport(new Space(1, 1), List.of()),
                 System::nanoTime,
                 Clock.systemUTC()));
     loop.start(failed::get, member -> {}).get(SOON.toSeconds(), TimeUnit.SECONDS);

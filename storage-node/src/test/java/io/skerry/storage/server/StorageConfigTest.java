@@ -36,7 +36,7 @@ final class StorageConfigTest {
             new StorageConfig.Address("127.0.0.1", 7001),
             new StorageConfig.Address("s1.example", 7001),
             new StorageConfig.Address("127.0.0.1", 7002),
-            Path.of("/srv/s1/data"),
+            List.of(Path.of("/srv/s1/data")),
             0,
             0,
             0,
@@ -64,6 +64,17 @@ final class StorageConfigTest {
             "metadataServers",
             "tls"),
         Arrays.stream(StorageConfig.class.getRecordComponents()).map(c -> c.getName()).toList());
+  }
+
+  @Test
+  void dataMayLieOnSeveralDisks() throws Exception {
+    assertEquals(
+        List.of(Path.of("/mnt/1"), Path.of("/srv/s1/2")),
+        StorageConfig.parse(LEAST.replace("data: data", "data: [/mnt/1, 2]"), BASE).data());
+    assertRefused("key data is missing", LEAST.replace("data: data", "data: []"));
+    assertRefused(
+        "data: /mnt/1 and /mnt/1/x overlap; name one directory on each disk",
+        LEAST.replace("data: data", "data: [/mnt/1, /mnt/1/x]"));
   }
 
   @Test

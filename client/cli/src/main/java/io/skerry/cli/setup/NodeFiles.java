@@ -85,13 +85,14 @@ public final class NodeFiles {
         # Plain HTTP for monitoring: /health and /metrics. Keep it on the loopback address.
         statusListen: "%s"
 
-        # Sealed chunks. One folder, one disk.
+        # Sealed chunks. For several disks a list of folders that exist, one on each:
+        # ["/mnt/disk1/skerry", "/mnt/disk2/skerry"]. The node goes on without a disk that fails.
         data: "data"
 
-        # Bytes that chunks may use; 0: as much as the file system has.
+        # Bytes that chunks may use of each disk; 0: as much as the file system has.
         capacityBytes: 0
 
-        # Below this much free disk space the node takes no new chunks.
+        # Below this much free space a disk takes no new chunks.
         minFreeBytes: %d
 
         """

@@ -1,4 +1,4 @@
-package io.skerry.storage.server;
+package io.skerry.storage.disks;
 
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.store.DataDirectory;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The room that is left, measured at most once a second.
+/// The room that is left on one disk, measured at most once a second.
 final class SpaceGauge implements Supplier<Space> {
   private static final Logger log = LoggerFactory.getLogger(SpaceGauge.class);
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,0 +1,20 @@
+package io.skerry.storage.chunk;
+
+import java.util.List;
+
+/// The chunks of one disk, with what it takes to look after it.
+public interface DiskStore extends ChunkStore {
+  /// Keys of the chunks behind one, in order; those whose rows are damaged are among them.
+  List<ChunkKey> behind(ChunkKey last, int max);
+
+  /// Whether blocks of small chunks may be moved to free the room that deleted ones have left
+  /// between them; not allowed at first. A damaged one that is met then ends all writes, so
+  /// somebody should have read them before.
+  void gather(boolean allowed);
+
+  /// Bytes on disk, about.
+  long bytes();
+
+  /// Number of chunks, about.
+  long chunks();
+}

@@ -1,0 +1,10 @@
+package io.skerry.storage.heartbeat;
+
+import io.skerry.storage.chunk.Space;
+import java.util.List;
+
+/// What a node says of its disks in a heartbeat.
+///
+/// @param space of those that are in use
+/// @param lost for each of the others, which it is and why
+public record DiskReport(Space space, List<String> lost) {}

@@ -1,0 +1,118 @@
+package io.skerry.testkit.promise;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.SkerryException;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.fault.PluggedDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A storage node with three disks loses one: it stays, says so, and gets back what it had there.
+class P7LostDiskTest {
+  private static final int DISK_MEBIBYTES = 512;
+  private static final int FILES = 40;
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  @TempDir Path directory;
+  private final List<PluggedDisk> disks = new ArrayList<>();
+
+  @AfterEach
+  void unmount() {
+    disks.forEach(PluggedDisk::close);
+  }
+
+  private void withThreeDisks(ServerProcess server) {
+    if (!server.name().equals("s1")) {
+      return;
+    }
+    for (String name : List.of("one", "two", "three")) {
+      disks.add(PluggedDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
+    }
+    Path file = server.directory().resolve("conf/storage.yaml");
+    try {
+      Files.writeString(
+          file, Files.readString(file).replace("data: data", "data: [one, two, three]"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aNodeGoesOnWithoutOneOfItsDisksAndTakesItBack() throws Exception {
+    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("holdMillis", 2_000);
+    try (LocalCluster cluster = LocalCluster.start(spec, directory, this::withThreeDisks);
+        Skerry admin = cluster.connect("admin")) {
+      write(admin, 0, FILES);
+      awaitAllOnce(cluster, FILES);
+
+      disks.get(1).cut();
+      write(admin, FILES, 2 * FILES);
+      await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/two: "));
+      assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_lost"));
+      awaitAllOnce(cluster, 2 * FILES);
+      cluster.stop("s2");
+      cluster.stop("s3");
+      readAll(admin);
+
+      cluster.kill("s1");
+      disks.get(1).plugIn();
+      cluster.restart("s1");
+
+      awaitAllOnce(cluster, 2 * FILES);
+      cluster.awaitStorageNodesUp(1);
+      await().atMost(PATIENCE).until(() -> lostDisks(admin).isEmpty());
+      readAll(admin);
+    }
+  }
+
+  private static String lostDisks(Skerry admin) throws SkerryException {
+    return admin.cluster().health().problems().stream()
+        .map(problem -> problem.what())
+        .filter(what -> what.startsWith("not all of its disks"))
+        .findFirst()
+        .orElse("");
+  }
+
+  private static void awaitAllOnce(LocalCluster cluster, int files) {
+    long bytes = IntStream.range(0, files).mapToLong(i -> content(i).length).sum();
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    bytes,
+                    (long) StatusPages.metric(cluster, "s1", "skerry_storage_content_bytes")));
+  }
+
+  private static void write(Skerry client, int from, int to) throws IOException {
+    for (int i = from; i < to; i++) {
+      Contents.write(client.files(), "/demo/f" + i, content(i));
+    }
+  }
+
+  private static void readAll(Skerry client) throws IOException {
+    for (int i = 0; i < 2 * FILES; i++) {
+      assertArrayEquals(content(i), Contents.read(client.files(), "/demo/f" + i));
+    }
+  }
+
+  /// Through the log of the store, and as files of their own.
+  private static byte[] content(int i) {
+    return Contents.of(i, i % 4 == 0 ? 600_000 : 70_000);
+  }
+}
