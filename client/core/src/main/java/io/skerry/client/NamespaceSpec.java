@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.SiteCopies;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -11,6 +12,7 @@ import java.util.OptionalInt;
 /// @param mode of the root directory; 0: 0755
 /// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
 /// @param compression of what is written
+/// @param sites where the copies lie, for ever
 public record NamespaceSpec(
     String name,
     String owner,
@@ -21,10 +23,12 @@ public record NamespaceSpec(
     int blockBytes,
     int chunkBytes,
     OptionalInt inlineBytes,
-    Optional<Compression> compression) {
+    Optional<Compression> compression,
+    SiteCopies sites) {
 
   public static NamespaceSpec of(String name) {
-    return new NamespaceSpec(name, "", "", 0, 0, 0, 0, 0, OptionalInt.empty(), Optional.empty());
+    return new NamespaceSpec(
+        name, "", "", 0, 0, 0, 0, 0, OptionalInt.empty(), Optional.empty(), SiteCopies.ANYWHERE);
   }
 
   public NamespaceSpec withOwner(String value) {
@@ -38,7 +42,8 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         inlineBytes,
-        compression);
+        compression,
+        sites);
   }
 
   public NamespaceSpec withGroup(String value) {
@@ -52,7 +57,8 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         inlineBytes,
-        compression);
+        compression,
+        sites);
   }
 
   public NamespaceSpec withMode(int value) {
@@ -66,7 +72,8 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         inlineBytes,
-        compression);
+        compression,
+        sites);
   }
 
   public NamespaceSpec withCopies(int wanted, int toWaitFor) {
@@ -80,12 +87,23 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         inlineBytes,
-        compression);
+        compression,
+        sites);
   }
 
   public NamespaceSpec withSizes(int ofBlock, int ofChunk) {
     return new NamespaceSpec(
-        name, owner, group, mode, copies, minCopies, ofBlock, ofChunk, inlineBytes, compression);
+        name,
+        owner,
+        group,
+        mode,
+        copies,
+        minCopies,
+        ofBlock,
+        ofChunk,
+        inlineBytes,
+        compression,
+        sites);
   }
 
   /// @param bytes 0: storage nodes take everything
@@ -100,7 +118,8 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         OptionalInt.of(bytes),
-        compression);
+        compression,
+        sites);
   }
 
   public NamespaceSpec withCompression(Compression value) {
@@ -114,6 +133,24 @@ public record NamespaceSpec(
         blockBytes,
         chunkBytes,
         inlineBytes,
-        Optional.of(value));
+        Optional.of(value),
+        sites);
+  }
+
+  /// Binds contents to sites: no copy is ever made elsewhere, not in repair either. Says how many
+  /// copies there are, too.
+  public NamespaceSpec withSites(SiteCopies value) {
+    return new NamespaceSpec(
+        name,
+        owner,
+        group,
+        mode,
+        copies,
+        minCopies,
+        blockBytes,
+        chunkBytes,
+        inlineBytes,
+        compression,
+        value);
   }
 }

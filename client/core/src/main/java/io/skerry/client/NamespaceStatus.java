@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.SiteCopies;
 import java.util.Optional;
 
 /// A namespace as the cluster keeps it.
@@ -17,6 +18,7 @@ import java.util.Optional;
 /// @param codingAfterSeconds how old contents are then
 /// @param homeSite where its metadata is led if that is possible; empty: anywhere
 /// @param codedBytes contents that lie in fragments now; told in listings only
+/// @param sites where the copies lie
 public record NamespaceStatus(
     int id,
     String name,
@@ -36,4 +38,5 @@ public record NamespaceStatus(
     Optional<Coding> coding,
     long codingAfterSeconds,
     String homeSite,
-    long codedBytes) {}
+    long codedBytes,
+    SiteCopies sites) {}

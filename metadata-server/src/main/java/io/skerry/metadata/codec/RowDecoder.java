@@ -14,7 +14,6 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
@@ -70,12 +69,11 @@ import io.skerry.proto.stored.TrashRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +99,7 @@ final class RowDecoder {
       case DETACHED -> detached(DetachedRow.parseFrom(body));
       case COUNTER -> counter(CounterRow.parseFrom(body));
       case CLUSTER -> cluster(ClusterRow.parseFrom(body));
-      case NAMESPACE -> namespace(NamespaceRow.parseFrom(body));
+      case NAMESPACE -> NamespaceRows.decode(NamespaceRow.parseFrom(body));
       case NODE -> node(NodeRow.parseFrom(body));
       case PLACEMENT_GROUP -> placementGroup(PlacementGroupRow.parseFrom(body));
       case USER -> UserRows.user(UserRow.parseFrom(body));
@@ -255,36 +253,6 @@ final class RowDecoder {
         ClusterIdentity.Older.ofNumber(r.getOlder()));
   }
 
-  private static Row namespace(NamespaceRow r) {
-    return new Namespace(
-        r.getId(),
-        r.getName(),
-        r.getUid(),
-        r.getGid(),
-        r.getMode(),
-        r.getGroup(),
-        new Namespace.Policy(
-            r.getCopies(),
-            r.getMinCopies(),
-            r.getBlockBytes(),
-            r.getChunkBytes(),
-            r.getInlineBytes(),
-            Compression.ofNumber(r.getCompression())
-                .orElseThrow(
-                    () -> new IllegalArgumentException("compression " + r.getCompression())),
-            r.getCodingData() == 0
-                ? Optional.empty()
-                : Optional.of(
-                    new Namespace.CodingRule(
-                        new Coding(r.getCodingData(), r.getCodingParity()),
-                        r.getCodingAfterSeconds()))),
-        r.getWrappedKey().toByteArray(),
-        r.getKeyVersion(),
-        new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),
-        r.getTrashSeconds(),
-        r.getHomeSite());
-  }
-
   private static Row node(NodeRow r) {
     return new Node(
         r.getId(),
@@ -313,7 +281,13 @@ final class RowDecoder {
           new PlacementGroup.Member(
               r.getNodes(i), PlacementGroup.State.ofNumber(r.getStates(i)), r.getSince(i)));
     }
-    return new PlacementGroup(r.getId(), r.getEpoch(), r.getCopies(), members, r.getStripe());
+    return new PlacementGroup(
+        r.getId(),
+        r.getEpoch(),
+        r.getCopies(),
+        members,
+        r.getStripe(),
+        new SiteCopies(r.getSitesList()));
   }
 
   private static Row sweep(SweepRow r) {

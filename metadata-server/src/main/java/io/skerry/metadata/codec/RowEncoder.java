@@ -60,7 +60,6 @@ import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.GarbageRow;
 import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.MapVersionRow;
-import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
@@ -104,7 +103,7 @@ final class RowEncoder {
       case LockHolding r -> LockRows.message(r);
       case MapVersion r -> MapVersionRow.newBuilder().setVersion(r.version()).build();
       case MasterKeyUse r -> KeyRows.message(r);
-      case Namespace r -> namespace(r);
+      case Namespace r -> NamespaceRows.encode(r);
       case Node r -> node(r);
       case OutcomeRecord r -> outcome(r);
       case Peer r -> peer(r);
@@ -264,36 +263,6 @@ final class RowEncoder {
         .build();
   }
 
-  private static MessageLite namespace(Namespace r) {
-    NamespaceRow.Builder row = NamespaceRow.newBuilder();
-    r.policy()
-        .coding()
-        .ifPresent(
-            rule ->
-                row.setCodingData(rule.coding().data())
-                    .setCodingParity(rule.coding().parity())
-                    .setCodingAfterSeconds(rule.afterSeconds()));
-    return row.setId(r.id())
-        .setName(r.name())
-        .setUid(r.uid())
-        .setGid(r.gid())
-        .setMode(r.mode())
-        .setGroup(r.group())
-        .setCopies(r.policy().copies())
-        .setMinCopies(r.policy().minCopies())
-        .setBlockBytes(r.policy().blockBytes())
-        .setChunkBytes(r.policy().chunkBytes())
-        .setInlineBytes(r.policy().inlineBytes())
-        .setHomeSite(r.homeSite())
-        .setWrappedKey(bytes(r.wrappedKey()))
-        .setKeyVersion(r.keyVersion())
-        .setQuotaBytes(r.quota().bytes())
-        .setQuotaInodes(r.quota().inodes())
-        .setTrashSeconds(r.trashSeconds())
-        .setCompression(r.policy().compression().number())
-        .build();
-  }
-
   private static MessageLite node(Node r) {
     return NodeRow.newBuilder()
         .setId(r.id())
@@ -328,7 +297,7 @@ final class RowEncoder {
   private static MessageLite placementGroup(PlacementGroup r) {
     PlacementGroupRow.Builder row =
         PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.copies());
-    row.setStripe(r.stripe());
+    row.setStripe(r.stripe()).addAllSites(r.sites().ofCopies());
     for (PlacementGroup.Member member : r.members()) {
       row.addNodes(member.node()).addStates(member.state().number()).addSince(member.since());
     }

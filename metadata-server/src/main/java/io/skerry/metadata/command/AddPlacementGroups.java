@@ -7,6 +7,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -16,10 +17,16 @@ import java.util.TreeSet;
 ///
 /// @param memberships node ids of each
 /// @param striped whether each becomes a stripe: a placement group for every node
-public record AddPlacementGroups(List<List<Integer>> memberships, boolean striped)
+/// @param sites that replica sets are bound to
+public record AddPlacementGroups(List<List<Integer>> memberships, boolean striped, SiteCopies sites)
     implements Command {
   public AddPlacementGroups {
     memberships = memberships.stream().map(List::copyOf).toList();
+  }
+
+  /// Of nodes at any sites.
+  public AddPlacementGroups(List<List<Integer>> memberships, boolean striped) {
+    this(memberships, striped, SiteCopies.ANYWHERE);
   }
 
   /// Replica sets.
@@ -36,7 +43,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, boolean stripe
         addStripe(state, members, ids);
       } else {
         int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
-        state.put(new PlacementGroup(id, 1, members));
+        state.put(new PlacementGroup(id, 1, members).at(sites));
         ids.add((long) id);
       }
     }

@@ -41,6 +41,7 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
         && known.get().epoch() + 1 == next.epoch()
         && known.get().copies() == next.copies()
         && known.get().stripe() == next.stripe()
+        && known.get().sites().equals(next.sites())
         && new TreeSet<>(next.nodes()).size() == next.members().size()
         && next.members().stream().allMatch(member -> mayBecome(state, known.get(), member))
         && known.get().members().stream().allMatch(member -> mayGo(next, member));
@@ -51,7 +52,10 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
     Optional<Member> known = group.member(next.node());
     if (known.isEmpty()) {
       return next.state() == State.FILLING
-          && state.get(Node.key(next.node())).filter(Node::takesData).isPresent();
+          && state
+              .get(Node.key(next.node()))
+              .filter(node -> node.takesData() && group.sites().allows(node.place().site()))
+              .isPresent();
     }
     if (known.get().equals(next)) {
       return true;

@@ -121,6 +121,11 @@ final class ChunkAllocation {
       return new RejectedException(
           ErrorCode.RETRY, "the cluster's map is still on its way to the group of the namespace");
     }
+    if (SiteRules.awaitsGroups(state, policy)) {
+      return new RejectedException(
+          ErrorCode.RETRY,
+          "placement groups at " + policy.sites() + " are not formed yet; see skerry health");
+    }
     return new RejectedException(
         ErrorCode.NO_SPACE,
         "No placement group has "

@@ -11,6 +11,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.proto.types.SiteCopies;
 
 /// Creates a namespace. Outcome: its id. Zero fields of mode and policy take the defaults.
 ///
@@ -49,6 +50,8 @@ public record CreateNamespace(
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
     Namespace.Policy complete = complete();
+    SiteRules.requireNodes(state, complete.sites());
+    SiteRules.requireKept(complete);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
     int dataGroup = 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MODE_MAX;
@@ -75,7 +78,8 @@ public record CreateNamespace(
 
   /// The policy with defaults for zeros, if it can be kept.
   private Namespace.Policy complete() throws RejectedException {
-    int copies = policy.copies() == 0 ? COPIES_DEFAULT : policy.copies();
+    SiteCopies sites = policy.sites();
+    int copies = copies();
     int minCopies =
         policy.minCopies() == 0 ? Math.min(MIN_COPIES_DEFAULT, copies) : policy.minCopies();
     int blockBytes =
@@ -94,12 +98,31 @@ public record CreateNamespace(
         || chunkBytes % blockBytes != 0) {
       throw invalid("a chunk has whole blocks and at most 64 MiB");
     }
+    int usualInline = sites.anywhere() ? SetInline.BYTES_DEFAULT : 0;
     int inline =
         policy.inlineBytes() == INLINE_BY_DEFAULT
-            ? SetInline.BYTES_DEFAULT
+            ? usualInline
             : SetInline.checked(policy.inlineBytes());
     return new Namespace.Policy(
-        copies, minCopies, blockBytes, chunkBytes, inline, policy.compression(), policy.coding());
+        copies,
+        minCopies,
+        blockBytes,
+        chunkBytes,
+        inline,
+        policy.compression(),
+        policy.coding(),
+        sites);
+  }
+
+  private int copies() throws RejectedException {
+    if (policy.sites().anywhere()) {
+      return policy.copies() == 0 ? COPIES_DEFAULT : policy.copies();
+    }
+    int bound = policy.sites().ofCopies().size();
+    if (policy.copies() != 0 && policy.copies() != bound) {
+      throw invalid("its sites have " + bound + " copies together, not " + policy.copies());
+    }
+    return bound;
   }
 
   private static RejectedException invalid(String rule) {

@@ -1,11 +1,13 @@
 package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 
-/// Finds namespaces in group 0.
+/// Finds and changes namespaces in group 0.
 final class Namespaces {
   private Namespaces() {}
 
@@ -16,5 +18,12 @@ final class Namespaces {
       }
     }
     throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+  }
+
+  /// Writes it so that its group adopts it. Outcome: its id.
+  static Outcome change(Overlay state, Namespace changed) {
+    state.put(changed);
+    MapVersions.bump(state);
+    return Outcome.done((long) changed.id());
   }
 }

@@ -17,15 +17,10 @@ public record SetCoding(Caller caller, String name, Optional<Namespace.CodingRul
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      if (namespace.name().equals(name)) {
-        requirePossible(namespace.policy());
-        state.put(namespace.withCoding(rule));
-        MapVersions.bump(state);
-        return Outcome.done((long) namespace.id());
-      }
-    }
-    throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+    Namespace changed = Namespaces.named(state, name).withCoding(rule);
+    requirePossible(changed.policy());
+    SiteRules.requireKept(changed.policy());
+    return Namespaces.change(state, changed);
   }
 
   private void requirePossible(Namespace.Policy policy) throws RejectedException {

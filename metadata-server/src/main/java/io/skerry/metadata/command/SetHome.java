@@ -1,6 +1,5 @@
 package io.skerry.metadata.command;
 
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -29,13 +28,6 @@ public record SetHome(Caller caller, String name, String site) implements Comman
               + ", but at "
               + String.join(", ", sites));
     }
-    for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      if (namespace.name().equals(name)) {
-        state.put(namespace.withHomeSite(site));
-        MapVersions.bump(state);
-        return Outcome.done((long) namespace.id());
-      }
-    }
-    throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+    return Namespaces.change(state, Namespaces.named(state, name).withHomeSite(site));
   }
 }

@@ -21,14 +21,9 @@ public record SetInline(Caller caller, String name, int bytes) implements Comman
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     int bytesMax = checked(bytes);
-    for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      if (namespace.name().equals(name)) {
-        state.put(namespace.withInlineBytes(bytesMax));
-        MapVersions.bump(state);
-        return Outcome.done((long) namespace.id());
-      }
-    }
-    throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+    Namespace changed = Namespaces.named(state, name).withInlineBytes(bytesMax);
+    SiteRules.requireKept(changed.policy());
+    return Namespaces.change(state, changed);
   }
 
   static int checked(int bytes) throws RejectedException {

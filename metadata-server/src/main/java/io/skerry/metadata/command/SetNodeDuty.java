@@ -22,6 +22,7 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
       return Outcome.done((long) node);
     }
     if (duty == Node.Duty.DRAINING) {
+      requireOthersAtSite(state, known);
       requireOthers(state, known);
     }
     state.put(changed);
@@ -44,6 +45,19 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
           ErrorCode.NOT_PERMITTED,
           "Node %s cannot be drained: %d copies need %d other storage nodes, there are %d; add one"
               .formatted(node.name(), copies, copies, others));
+    }
+  }
+
+  private static void requireOthersAtSite(Overlay state, Node node) throws RejectedException {
+    String site = node.place().site();
+    long others = SiteRules.nodesAt(state, site) - (node.takesData() ? 1 : 0);
+    for (PlacementGroup group : StorageNodes.groupsOf(state, node.id())) {
+      if (others < group.sites().at(site)) {
+        throw new RejectedException(
+            ErrorCode.NOT_PERMITTED,
+            "Node %s cannot be drained: it has contents that are bound to %s; add a node at %s"
+                .formatted(node.name(), group.sites(), site));
+      }
     }
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -182,25 +183,48 @@ public final class HealthCheck {
 
   /// Whether every namespace can be written.
   private boolean addPlacementProblems(RootRows rows, List<Node> storage, List<Problem> problems) {
-    long up = storage.stream().filter(Node::up).count();
-    long roomy = storage.stream().filter(node -> node.up() && !space(node).full()).count();
     boolean writable = true;
     for (var namespace : rows.namespaces()) {
       int copies = namespace.policy().copies();
+      SiteCopies sites = namespace.policy().sites();
+      List<Node> up =
+          storage.stream().filter(node -> node.up() && sites.allows(node.place().site())).toList();
+      List<Node> roomy = up.stream().filter(node -> !space(node).full()).toList();
       boolean placed =
-          rows.placementGroups().stream()
-              .anyMatch(group -> group.copies() == copies && !group.striped());
-      if (!placed) {
+          rows.placementGroups().stream().anyMatch(group -> group.keeps(copies, sites));
+      Optional<String> lacking =
+          sites.names().stream().filter(site -> at(up, site) < sites.at(site)).findFirst();
+      if (lacking.isPresent()) {
         problems.add(
             new Problem(
                 "namespace " + namespace.name(),
-                "no placement group of %d copies, %d storage nodes are up".formatted(copies, up),
+                "bound to %s, and %d storage nodes are up at %s"
+                    .formatted(sites, at(up, lacking.get()), lacking.get()),
+                "the copies of that site are made nowhere else",
+                "start or add storage nodes at " + lacking.get()));
+      } else if (!placed) {
+        problems.add(
+            new Problem(
+                "namespace " + namespace.name(),
+                "no placement group of %d copies, %d storage nodes are up"
+                    .formatted(copies, up.size()),
                 "groups are made as soon as there are enough nodes",
                 "start %d storage nodes".formatted(copies)));
       }
-      writable &= placed && roomy >= namespace.policy().minCopies();
+      writable &= placed && copiesOn(roomy, sites) >= namespace.policy().minCopies();
     }
     return writable;
+  }
+
+  /// How many copies of one chunk these nodes may take.
+  private static long copiesOn(List<Node> nodes, SiteCopies sites) {
+    return sites.anywhere()
+        ? nodes.size()
+        : sites.names().stream().mapToLong(site -> Math.min(sites.at(site), at(nodes, site))).sum();
+  }
+
+  private static long at(List<Node> nodes, String site) {
+    return nodes.stream().filter(node -> node.place().site().equals(site)).count();
   }
 
   private List<Debt> debts() {

@@ -8,8 +8,11 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.PlacementGroupPlanner;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -71,8 +74,8 @@ public final class NodeMonitor {
       return;
     }
     boolean whole = true;
-    for (int copies : copiesWanted(rows)) {
-      whole &= add(new AddPlacementGroups(missing(rows, copies)), copies);
+    for (Kind kind : kindsWanted(rows)) {
+      whole &= add(missing(rows, kind), kind.copies());
     }
     for (int fragments : fragmentsWanted(rows)) {
       List<List<Integer>> missing =
@@ -115,14 +118,19 @@ public final class NodeMonitor {
     return known;
   }
 
-  /// Memberships that are missing for namespaces of this many copies.
-  private List<List<Integer>> missing(RootRows rows, int copies) {
+  /// What namespaces that share replica sets have in common.
+  private record Kind(int copies, SiteCopies sites) {}
+
+  private AddPlacementGroups missing(RootRows rows, Kind kind) {
     List<PlacementGroup> existing =
         rows.placementGroups().stream()
-            .filter(pg -> pg.copies() == copies && !pg.striped())
+            .filter(pg -> pg.keeps(kind.copies(), kind.sites()))
             .toList();
-    return PlacementGroupPlanner.plan(
-        rows.nodes(), existing, copies, rules.placementGroupsPerNode());
+    return new AddPlacementGroups(
+        PlacementGroupPlanner.plan(
+            rows.nodes(), existing, kind.copies(), kind.sites(), rules.placementGroupsPerNode()),
+        /* striped= */ false,
+        kind.sites());
   }
 
   private static SortedSet<Integer> fragmentsWanted(RootRows rows) {
@@ -133,12 +141,12 @@ public final class NodeMonitor {
     return fragments;
   }
 
-  private static SortedSet<Integer> copiesWanted(RootRows rows) {
-    SortedSet<Integer> copies = new TreeSet<>();
-    copies.add(COPIES_DEFAULT);
+  private static Set<Kind> kindsWanted(RootRows rows) {
+    Set<Kind> kinds = new LinkedHashSet<>();
+    kinds.add(new Kind(COPIES_DEFAULT, SiteCopies.ANYWHERE));
     for (Namespace namespace : rows.namespaces()) {
-      copies.add(namespace.policy().copies());
+      kinds.add(new Kind(namespace.policy().copies(), namespace.policy().sites()));
     }
-    return copies;
+    return kinds;
   }
 }

@@ -45,7 +45,10 @@ final class ReturnedNodes {
     return row.differs()
         && group.member(row.node()).isEmpty()
         && group.full().size() < group.copies()
-        && rows.node(row.node()).filter(node -> node.up() && node.takesData()).isPresent();
+        && rows.node(row.node())
+            .filter(node -> node.up() && node.takesData())
+            .filter(node -> group.sites().allows(node.place().site()))
+            .isPresent();
   }
 
   private static PlacementGroup with(PlacementGroup group, int node) {

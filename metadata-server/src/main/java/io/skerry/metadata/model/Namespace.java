@@ -2,6 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.SiteCopies;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -55,6 +56,7 @@ public record Namespace(
   /// @param inlineBytes size up to which the metadata group keeps a file's bytes itself; 0: never
   /// @param compression that clients shall use for what they write
   /// @param coding of chunks that are not new any more; empty: they stay in copies
+  /// @param sites where the copies lie
   public record Policy(
       int copies,
       int minCopies,
@@ -62,23 +64,34 @@ public record Namespace(
       int chunkBytes,
       int inlineBytes,
       Compression compression,
-      Optional<CodingRule> coding) {
+      Optional<CodingRule> coding,
+      SiteCopies sites) {
     /// One by which all bytes go to storage nodes as they are.
     public Policy(int copies, int minCopies, int blockBytes, int chunkBytes) {
-      this(copies, minCopies, blockBytes, chunkBytes, 0, Compression.NONE, Optional.empty());
+      this(
+          copies,
+          minCopies,
+          blockBytes,
+          chunkBytes,
+          0,
+          Compression.NONE,
+          Optional.empty(),
+          SiteCopies.ANYWHERE);
     }
 
     Policy withInlineBytes(int changed) {
-      return new Policy(copies, minCopies, blockBytes, chunkBytes, changed, compression, coding);
+      return new Policy(
+          copies, minCopies, blockBytes, chunkBytes, changed, compression, coding, sites);
     }
 
     Policy withCompression(Compression changed) {
-      return new Policy(copies, minCopies, blockBytes, chunkBytes, inlineBytes, changed, coding);
+      return new Policy(
+          copies, minCopies, blockBytes, chunkBytes, inlineBytes, changed, coding, sites);
     }
 
     Policy withCoding(Optional<CodingRule> changed) {
       return new Policy(
-          copies, minCopies, blockBytes, chunkBytes, inlineBytes, compression, changed);
+          copies, minCopies, blockBytes, chunkBytes, inlineBytes, compression, changed, sites);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.model;
 
+import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,7 +11,9 @@ import java.util.Optional;
 /// @param copies full members that it should have
 /// @param members in the order in which they came, each node once
 /// @param stripe the first group of its stripe; 0: it holds whole chunks
-public record PlacementGroup(int id, int epoch, int copies, List<Member> members, int stripe)
+/// @param sites where its members stand, for ever
+public record PlacementGroup(
+    int id, int epoch, int copies, List<Member> members, int stripe, SiteCopies sites)
     implements Row {
   private static final int FIRST_EPOCH = 1;
 
@@ -20,7 +23,7 @@ public record PlacementGroup(int id, int epoch, int copies, List<Member> members
 
   /// One that holds whole chunks.
   public PlacementGroup(int id, int epoch, int copies, List<Member> members) {
-    this(id, epoch, copies, members, 0);
+    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE);
   }
 
   /// A group whose members are all full, as every group begins.
@@ -128,12 +131,22 @@ public record PlacementGroup(int id, int epoch, int copies, List<Member> members
 
   /// The next membership.
   public PlacementGroup changed(List<Member> next) {
-    return new PlacementGroup(id, epoch + 1, copies, next, stripe);
+    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites);
   }
 
   /// The same as a part of a stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(id, epoch, copies, members, ofStripe);
+    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites);
+  }
+
+  /// The same, bound to sites.
+  public PlacementGroup at(SiteCopies bound) {
+    return new PlacementGroup(id, epoch, copies, members, stripe, bound);
+  }
+
+  /// Whether it is of the kind that holds whole chunks in so many copies at these sites.
+  public boolean keeps(int wanted, SiteCopies where) {
+    return !striped() && copies == wanted && sites.equals(where);
   }
 
   /// Whether it holds fragments.

@@ -229,6 +229,7 @@ public final class BalancePlanner {
         && group.full().contains(source.id())
         && groupsOf(source.id()).stream()
                 .filter(it -> stripes.kind(it) == stripes.kind(group))
+                .filter(it -> it.sites().equals(group.sites()))
                 .count()
             > share.least(source.node());
   }
@@ -256,7 +257,8 @@ public final class BalancePlanner {
 
   private boolean spread(PlacementGroup group, NodeFill source, NodeFill target) {
     SortedSet<Integer> others = stripes.others(group);
-    if (others.contains(target.id())) {
+    boolean sameSite = source.node().place().site().equals(target.node().place().site());
+    if (others.contains(target.id()) || !(sameSite || group.sites().anywhere())) {
       return false;
     }
     if (source.node().place().equals(target.node().place())) {

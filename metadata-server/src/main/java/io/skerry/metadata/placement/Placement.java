@@ -15,10 +15,11 @@ import java.util.TreeSet;
 
 /// Chooses placement groups for new chunks.
 ///
-/// Of the groups that have the policy's number of members (or, if there are none, more), those
-/// whose members are all up and have space; of these, those spread over most sites; of these, one
-/// by the seed. If no group is whole, those with most members up, but at least `minCopies`. Nodes
-/// to avoid and nodes that are drained count as down, unless nothing is left then.
+/// Of the groups that have the policy's sites and its number of members (or, if there are none,
+/// more), those whose members are all up and have space; of these, those spread over most sites; of
+/// these, one by the seed. If no group is whole, those with most members up, but at least
+/// `minCopies`. Nodes to avoid and nodes that are drained count as down, unless nothing is left
+/// then.
 public final class Placement {
   private Placement() {}
 
@@ -47,7 +48,7 @@ public final class Placement {
       ClusterMap map, Namespace.Policy policy, SortedMap<Integer, String> sites) {
     List<PlacementGroup> best = new ArrayList<>();
     long bestScore = -1;
-    for (PlacementGroup group : ofSize(map.groups(), policy.copies())) {
+    for (PlacementGroup group : fitting(map.groups(), policy)) {
       long score = score(group, policy, sites);
       if (score > bestScore) {
         best.clear();
@@ -96,8 +97,13 @@ public final class Placement {
     return sites;
   }
 
-  private static List<PlacementGroup> ofSize(List<PlacementGroup> groups, int copies) {
-    List<PlacementGroup> whole = groups.stream().filter(group -> !group.striped()).toList();
+  private static List<PlacementGroup> fitting(
+      List<PlacementGroup> groups, Namespace.Policy policy) {
+    int copies = policy.copies();
+    List<PlacementGroup> whole =
+        groups.stream()
+            .filter(group -> !group.striped() && group.sites().equals(policy.sites()))
+            .toList();
     List<PlacementGroup> exact = whole.stream().filter(group -> group.copies() == copies).toList();
     return exact.isEmpty()
         ? whole.stream().filter(group -> group.copies() > copies).toList()

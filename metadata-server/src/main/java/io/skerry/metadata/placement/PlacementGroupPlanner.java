@@ -2,6 +2,7 @@ package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,12 +20,14 @@ import java.util.TreeSet;
 /// these are in as many as they should be, the one in fewest starts a new one. Each further member
 /// is, of the other nodes, the first by: fewest members so far at its site, fewest in its rack,
 /// fewest groups it is in, fewest groups it shares with the members so far, lowest id. So a group
-/// spans as many sites as there are, load follows, and partners vary.
+/// spans as many sites as there are, load follows, and partners vary. Groups that are bound to
+/// sites take their members only from sites that still lack one.
 public final class PlacementGroupPlanner {
   /// Groups that one plan adds; the next plan goes on.
   static final int GROUPS_MAX = 1_024;
 
   private final int copies;
+  private final SiteCopies sites;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
   private final SortedMap<Integer, Integer> load = new TreeMap<>();
   private final SortedMap<Long, Integer> shared = new TreeMap<>();
@@ -43,10 +46,12 @@ public final class PlacementGroupPlanner {
     }
   }
 
-  private PlacementGroupPlanner(List<Node> up, List<PlacementGroup> existing, int copies) {
+  private PlacementGroupPlanner(
+      List<Node> up, List<PlacementGroup> existing, int copies, SiteCopies sites) {
     this.copies = copies;
+    this.sites = sites;
     existing.stream()
-        .filter(group -> group.copies() == copies)
+        .filter(group -> group.copies() == copies && group.sites().equals(sites))
         .forEach(group -> count(group.holders()));
     for (Node node : up) {
       nodes.put(node.id(), node);
@@ -58,11 +63,24 @@ public final class PlacementGroupPlanner {
   /// members: `groupsPerNode`, or fewer if it is small. Empty while there are too few nodes.
   public static List<List<Integer>> plan(
       List<Node> nodes, List<PlacementGroup> existing, int copies, int groupsPerNode) {
+    return plan(nodes, existing, copies, SiteCopies.ANYWHERE, groupsPerNode);
+  }
+
+  /// The same for groups that may be bound to sites; empty while one of those has too few nodes.
+  public static List<List<Integer>> plan(
+      List<Node> all,
+      List<PlacementGroup> existing,
+      int copies,
+      SiteCopies sites,
+      int groupsPerNode) {
+    List<Node> nodes = all.stream().filter(node -> sites.allows(node.place().site())).toList();
     List<Node> up = nodes.stream().filter(node -> node.takesData() && node.up()).toList();
-    if (copies < 1 || up.size() < copies) {
+    if (copies < 1
+        || up.size() < copies
+        || sites.names().stream().anyMatch(site -> Spread.atSite(up, site) < sites.at(site))) {
       return List.of();
     }
-    return new PlacementGroupPlanner(up, existing, copies)
+    return new PlacementGroupPlanner(up, existing, copies, sites)
         .plan(nodes, GroupShare.of(nodes, groupsPerNode));
   }
 
@@ -126,8 +144,13 @@ public final class PlacementGroupPlanner {
             .thenComparingInt(Node::id);
     return racks.values().stream()
         .flatMap(rack -> best(rack, members).stream())
+        .filter(node -> lacksAt(node.place().site(), members))
         .min(order)
         .orElseThrow();
+  }
+
+  private boolean lacksAt(String site, List<Node> members) {
+    return sites.anywhere() || Spread.atSite(members, site) < sites.at(site);
   }
 
   /// Of the nodes of a rack that are in fewest groups, the first that shares fewest with the

@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 /// A member that moves to even out nodes ({@link BalancePlanner}) goes the same way, but is taken
 /// back only when the group needs it: when the one that fills for it, or another, is lost.
 ///
+/// Of a group that is bound to sites, the members at each site are planned as a group of their own.
+///
 /// Nothing here gives up a copy: surplus copies are judged chunk by chunk when they are swept.
 public final class RepairPlanner {
   /// Groups that one plan changes; the next plan goes on.
@@ -112,14 +114,20 @@ public final class RepairPlanner {
   }
 
   private Optional<PlacementGroup> next(PlacementGroup group) {
-    Draft draft = new Draft(group);
-    draft.forget();
-    draft.promote();
-    draft.takeBack();
-    draft.add();
-    draft.leave();
-    draft.retire();
-    return draft.changed() ? Optional.of(group.changed(draft.members)) : Optional.empty();
+    List<Member> members = new ArrayList<>(group.members());
+    if (group.sites().anywhere()) {
+      new Draft(group, members, group.copies(), node -> true).advance();
+    }
+    for (String site : group.sites().names()) {
+      new Draft(group, members, group.sites().at(site), node -> standsAt(node, site)).advance();
+    }
+    return members.equals(group.members()) ? Optional.empty() : Optional.of(group.changed(members));
+  }
+
+  private boolean standsAt(int node, String site) {
+    return Optional.ofNullable(nodes.get(node))
+        .filter(it -> it.place().site().equals(site))
+        .isPresent();
   }
 
   private boolean sound(int node) {
@@ -143,14 +151,30 @@ public final class RepairPlanner {
   private final class Draft {
     private final PlacementGroup group;
     private final List<Member> members;
+    private final int copies;
+    private final IntPredicate here;
 
-    Draft(PlacementGroup group) {
+    /// @param members all of the group; changed in place
+    /// @param copies that the nodes here are to have
+    /// @param here the nodes that this draft is about
+    Draft(PlacementGroup group, List<Member> members, int copies, IntPredicate here) {
       this.group = group;
-      this.members = new ArrayList<>(group.members());
+      this.members = members;
+      this.copies = copies;
+      this.here = here;
     }
 
-    boolean changed() {
-      return !members.equals(group.members());
+    void advance() {
+      forget();
+      promote();
+      takeBack();
+      add();
+      leave();
+      retire();
+    }
+
+    private Stream<Member> own() {
+      return members.stream().filter(member -> here.test(member.node()));
     }
 
     private void turn(Member member, State state) {
@@ -158,7 +182,7 @@ public final class RepairPlanner {
     }
 
     private List<Member> in(State state) {
-      return members.stream().filter(member -> member.state() == state).toList();
+      return own().filter(member -> member.state() == state).toList();
     }
 
     private List<Member> soundIn(State state) {
@@ -167,7 +191,7 @@ public final class RepairPlanner {
 
     /// Whether enough full members are on sound nodes.
     private boolean whole() {
-      return soundIn(State.FULL).size() >= group.copies();
+      return soundIn(State.FULL).size() >= copies;
     }
 
     /// A node that is down has nothing deleted.
@@ -192,7 +216,7 @@ public final class RepairPlanner {
       if (whole()) {
         return;
       }
-      for (Member member : members.stream().filter(member -> !member.writes()).toList()) {
+      for (Member member : own().filter(member -> !member.writes()).toList()) {
         Optional<Node> node = Optional.ofNullable(nodes.get(member.node()));
         boolean wanted = member.state() != State.MOVING || missing() > 0;
         if (wanted
@@ -208,7 +232,7 @@ public final class RepairPlanner {
     }
 
     private int missing() {
-      return group.copies() - soundIn(State.FULL).size() - soundIn(State.FILLING).size();
+      return copies - soundIn(State.FULL).size() - soundIn(State.FILLING).size();
     }
 
     void add() {
@@ -236,7 +260,7 @@ public final class RepairPlanner {
               .flatMap(node -> Optional.ofNullable(nodes.get(node)).stream())
               .toList();
       return nodes.values().stream()
-          .filter(node -> soundAndUp(node.id()) && hasRoom(node))
+          .filter(node -> here.test(node.id()) && soundAndUp(node.id()) && hasRoom(node))
           .filter(node -> members.stream().noneMatch(member -> member.node() == node.id()))
           .filter(node -> group.member(node.id()).isEmpty() && !others.contains(node.id()))
           .min(
@@ -255,7 +279,7 @@ public final class RepairPlanner {
       List<Member> full = new ArrayList<>(in(State.FULL));
       int writers = full.size() + in(State.FILLING).size();
       full.sort(this::firstToLeave);
-      for (int i = 0; i < Math.min(writers - group.copies(), full.size()); i++) {
+      for (int i = 0; i < Math.min(writers - copies, full.size()); i++) {
         boolean spare = !sound(full.get(i).node()) || moreThanWhole();
         if (spare) {
           turn(full.get(i), State.LEAVING);
@@ -274,7 +298,7 @@ public final class RepairPlanner {
     }
 
     private boolean moreThanWhole() {
-      return soundIn(State.FULL).size() > group.copies();
+      return soundIn(State.FULL).size() > copies;
     }
 
     /// Lost nodes before those that are drained, before sound ones, the newest of these first.
@@ -291,7 +315,7 @@ public final class RepairPlanner {
       List<Member> leaving = new ArrayList<>(in(State.LEAVING));
       leaving.addAll(in(State.MOVING));
       long up = soundIn(State.FULL).stream().filter(m -> soundAndUp(m.node())).count();
-      if (leaving.isEmpty() || up < group.copies() || !sight.settled().test(group)) {
+      if (leaving.isEmpty() || up < copies || !sight.settled().test(group)) {
         return;
       }
       for (Member member : leaving) {

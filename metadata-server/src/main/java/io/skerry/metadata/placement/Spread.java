@@ -11,7 +11,7 @@ final class Spread {
 
   /// Nodes first that have fewest of these members at their site, then in their rack.
   static Comparator<Node> order(List<Node> members) {
-    return Comparator.<Node>comparingLong(node -> atSite(members, node))
+    return Comparator.<Node>comparingLong(node -> atSite(members, node.place().site()))
         .thenComparingLong(node -> inRack(members, node));
   }
 
@@ -33,10 +33,8 @@ final class Spread {
         .sum();
   }
 
-  private static long atSite(List<Node> members, Node node) {
-    return members.stream()
-        .filter(member -> member.place().site().equals(node.place().site()))
-        .count();
+  static long atSite(List<Node> members, String site) {
+    return members.stream().filter(member -> member.place().site().equals(site)).count();
   }
 
   private static long inRack(List<Node> members, Node node) {

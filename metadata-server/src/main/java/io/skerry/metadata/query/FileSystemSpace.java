@@ -7,8 +7,11 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteCopies;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /// What a namespace can still take, as `df` shows it.
 public record FileSystemSpace(int namespace) {
@@ -31,21 +34,34 @@ public record FileSystemSpace(int namespace) {
     state
         .scan(PlacementGroup.all(), Integer.MAX_VALUE)
         .forEach(group -> members.addAll(group.writers()));
-    long capacity = 0;
-    long free = 0;
-    for (Node node : state.scan(Node.all(), Integer.MAX_VALUE)) {
-      if (members.contains(node.id())) {
-        capacity += node.space().capacityBytes();
-        free += node.up() ? node.space().freeBytes() : 0;
-      }
-    }
+    List<Node> nodes =
+        state.scan(Node.all(), Integer.MAX_VALUE).stream()
+            .filter(node -> members.contains(node.id()))
+            .toList();
+    SiteCopies sites = row.policy().sites();
     return new Space(
-        capacity,
-        free,
+        usable(nodes, sites, node -> node.space().capacityBytes()),
+        usable(nodes, sites, node -> node.up() ? node.space().freeBytes() : 0),
         row.policy().copies(),
         count(state, Counter.Kind.INODES_LIVE),
         count(state, Counter.Kind.BYTES_LIVE),
         row.quota());
+  }
+
+  /// Where copies are bound to sites, the one with least for each of its copies decides. One that
+  /// has nothing, as when it is down, does not: writes go on without it.
+  private static long usable(List<Node> nodes, SiteCopies sites, ToLongFunction<Node> bytes) {
+    if (sites.anywhere()) {
+      return nodes.stream().mapToLong(bytes).sum();
+    }
+    long each = 0;
+    for (String site : sites.names()) {
+      long there =
+          nodes.stream().filter(node -> node.place().site().equals(site)).mapToLong(bytes).sum()
+              / sites.at(site);
+      each = each == 0 || (there > 0 && there < each) ? there : each;
+    }
+    return each * sites.ofCopies().size();
   }
 
   private long count(StateReader state, Counter.Kind kind) {

@@ -163,6 +163,7 @@ final class ClusterReplies {
         .setChunkBytes(namespace.policy().chunkBytes())
         .setInlineBytes(namespace.policy().inlineBytes())
         .setHomeSite(namespace.homeSite())
+        .addAllSites(namespace.policy().sites().ofCopies())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
         .setTrashSeconds(namespace.trashSeconds())

@@ -32,6 +32,7 @@ import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -69,7 +70,8 @@ final class NamespaceAdministration {
             wish.getChunkBytes(),
             wish.hasInlineBytes() ? wish.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
             wish.hasCompression() ? compression(wish.getCompression()) : SetCompression.BY_DEFAULT,
-            Optional.empty());
+            Optional.empty(),
+            new SiteCopies(wish.getSitesList()));
     return changed(
         request.getId(),
         caller -> {

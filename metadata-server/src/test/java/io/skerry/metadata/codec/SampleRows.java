@@ -53,6 +53,7 @@ import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
@@ -239,7 +240,8 @@ public final class SampleRows {
                   16 << 20,
                   4_096,
                   Compression.ZSTD,
-                  Optional.of(new Namespace.CodingRule(new Coding(4, 2), 3_600))),
+                  Optional.of(new Namespace.CodingRule(new Coding(4, 2), 3_600)),
+                  SiteCopies.ANYWHERE),
               new byte[] {7},
               1,
               new Namespace.Quota(1L << 41, 5_000_000),
@@ -268,6 +270,7 @@ public final class SampleRows {
           new PlacementGroup(21, 2, List.of(4, 5, 6)),
           MOVING,
           new PlacementGroup(24, 1, List.of(5)).in(23),
+          new PlacementGroup(25, 1, List.of(4, 5, 6)).at(SiteCopies.parse("a=2,b=1")),
           DRAINED,
           SWEEP,
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),

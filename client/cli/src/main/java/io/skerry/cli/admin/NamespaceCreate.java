@@ -4,7 +4,9 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.NamespaceStatus;
+import io.skerry.proto.types.SiteCopies;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +20,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --copies 2 --min-copies 1",
-      "  skerry --as admin namespace create films --owner alice --compression none"
+      "  skerry --as admin namespace create films --owner alice --compression none",
+      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
     })
 public final class NamespaceCreate implements Callable<Integer> {
   @Option(names = "--owner", paramLabel = "USER", description = "Owner (default: you).")
@@ -35,6 +38,12 @@ public final class NamespaceCreate implements Callable<Integer> {
 
   @Option(names = "--min-copies", paramLabel = "N", description = "Copies a write waits for.")
   private int minCopies;
+
+  @Option(
+      names = "--sites",
+      paramLabel = "SITE=N,...",
+      description = "Copies at each site, and none elsewhere, for ever (default: anywhere).")
+  private Optional<String> sites = Optional.empty();
 
   @Option(
       names = "--inline",
@@ -67,7 +76,8 @@ public final class NamespaceCreate implements Callable<Integer> {
             .withOwner(owner)
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
-            .withCopies(copies, minCopies);
+            .withCopies(copies, minCopies)
+            .withSites(sites());
     NamespaceSpec sized =
         inline.isEmpty() ? plain : plain.withInline(NamespaceInline.bytes(inline));
     NamespaceSpec spec =
@@ -80,5 +90,13 @@ public final class NamespaceCreate implements Callable<Integer> {
           NamespaceStatus made = cluster.createNamespace(spec);
           shell.terminal().line("created /" + made.name() + ", owner " + made.owner());
         });
+  }
+
+  private SiteCopies sites() {
+    try {
+      return sites.map(SiteCopies::parse).orElse(SiteCopies.ANYWHERE);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage(String.valueOf(e.getMessage()));
+    }
   }
 }

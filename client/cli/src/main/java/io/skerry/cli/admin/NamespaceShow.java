@@ -49,6 +49,7 @@ public final class NamespaceShow implements Callable<Integer> {
     terminal.line("owner:          " + found.owner() + ':' + found.group());
     terminal.line("mode:           " + NamespaceList.octal(found));
     terminal.line("copies:         " + found.copies() + ", a write waits for " + found.minCopies());
+    terminal.line("sites:          " + found.sites());
     terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
     terminal.line("small files:    " + NamespaceInline.words(found));
     terminal.line("compression:    " + found.compression());

@@ -81,6 +81,7 @@ public final class AdminCalls {
             .setGroup(spec.group())
             .setMode(spec.mode())
             .setCopies(spec.copies())
+            .addAllSites(spec.sites().ofCopies())
             .setMinCopies(spec.minCopies())
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());

@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.SiteCopies;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +104,8 @@ final class ClusterTranslation {
         namespace.hasCoding() ? Optional.of(coding(namespace.getCoding())) : Optional.empty(),
         namespace.getCoding().getAfterSeconds(),
         namespace.getHomeSite(),
-        namespace.getCodedBytes());
+        namespace.getCodedBytes(),
+        new SiteCopies(namespace.getSitesList()));
   }
 
   private static Coding coding(CodingInfo coding) {

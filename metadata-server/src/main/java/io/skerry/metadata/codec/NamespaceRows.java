@@ -1,0 +1,76 @@
+package io.skerry.metadata.codec;
+
+import com.google.protobuf.ByteString;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.proto.stored.NamespaceRow;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.SiteCopies;
+import java.util.Optional;
+
+/// Namespaces to stored messages and back.
+final class NamespaceRows {
+  private NamespaceRows() {}
+
+  static NamespaceRow encode(Namespace r) {
+    NamespaceRow.Builder row = NamespaceRow.newBuilder();
+    r.policy()
+        .coding()
+        .ifPresent(
+            rule ->
+                row.setCodingData(rule.coding().data())
+                    .setCodingParity(rule.coding().parity())
+                    .setCodingAfterSeconds(rule.afterSeconds()));
+    return row.setId(r.id())
+        .setName(r.name())
+        .setUid(r.uid())
+        .setGid(r.gid())
+        .setMode(r.mode())
+        .setGroup(r.group())
+        .setCopies(r.policy().copies())
+        .setMinCopies(r.policy().minCopies())
+        .setBlockBytes(r.policy().blockBytes())
+        .setChunkBytes(r.policy().chunkBytes())
+        .setInlineBytes(r.policy().inlineBytes())
+        .setHomeSite(r.homeSite())
+        .addAllSites(r.policy().sites().ofCopies())
+        .setWrappedKey(ByteString.copyFrom(r.wrappedKey()))
+        .setKeyVersion(r.keyVersion())
+        .setQuotaBytes(r.quota().bytes())
+        .setQuotaInodes(r.quota().inodes())
+        .setTrashSeconds(r.trashSeconds())
+        .setCompression(r.policy().compression().number())
+        .build();
+  }
+
+  static Namespace decode(NamespaceRow r) {
+    return new Namespace(
+        r.getId(),
+        r.getName(),
+        r.getUid(),
+        r.getGid(),
+        r.getMode(),
+        r.getGroup(),
+        new Namespace.Policy(
+            r.getCopies(),
+            r.getMinCopies(),
+            r.getBlockBytes(),
+            r.getChunkBytes(),
+            r.getInlineBytes(),
+            Compression.ofNumber(r.getCompression())
+                .orElseThrow(
+                    () -> new IllegalArgumentException("compression " + r.getCompression())),
+            r.getCodingData() == 0
+                ? Optional.empty()
+                : Optional.of(
+                    new Namespace.CodingRule(
+                        new Coding(r.getCodingData(), r.getCodingParity()),
+                        r.getCodingAfterSeconds())),
+            new SiteCopies(r.getSitesList())),
+        r.getWrappedKey().toByteArray(),
+        r.getKeyVersion(),
+        new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),
+        r.getTrashSeconds(),
+        r.getHomeSite());
+  }
+}

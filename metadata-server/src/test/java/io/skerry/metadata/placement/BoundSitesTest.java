@@ -1,0 +1,121 @@
+package io.skerry.metadata.placement;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Placement groups that are bound to sites stay there, whichever nodes are lost, back or emptier.
+class BoundSitesTest {
+  private static final SiteCopies BOUND = SiteCopies.parse("b=1,a=2");
+  private static final List<String> SITES = List.of("a", "b", "c");
+  private static final long CAPACITY = 1L << 40;
+  private static final int NODES = 12;
+
+  private static String site(int node) {
+    return SITES.get(node % SITES.size());
+  }
+
+  private static List<Node> nodes(Set<Integer> lost, IntPredicate empty) {
+    List<Node> nodes = new ArrayList<>();
+    for (int id = 1; id <= NODES; id++) {
+      Node.Space space = new Node.Space(CAPACITY, empty.test(id) ? CAPACITY : CAPACITY / 3);
+      Node.Place place = new Node.Place(site(id), "r" + id % 2);
+      nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "", !lost.contains(id), space));
+    }
+    return nodes;
+  }
+
+  private static List<PlacementGroup> formed(Set<Integer> without) {
+    List<PlacementGroup> groups = new ArrayList<>();
+    for (List<Integer> members :
+        PlacementGroupPlanner.plan(nodes(without, id -> true), List.of(), 3, BOUND, 4)) {
+      groups.add(new PlacementGroup(groups.size(), 1, members).at(BOUND));
+    }
+    return groups;
+  }
+
+  private static SiteCopies sitesOf(List<Integer> nodes) {
+    return new SiteCopies(nodes.stream().map(BoundSitesTest::site).toList());
+  }
+
+  @Test
+  void groupsAreFormedOnceEverySiteHasItsNodes() {
+    assertEquals(List.of(), formed(Set.of(3, 6, 9)));
+    List<PlacementGroup> groups = formed(Set.of());
+    groups.forEach(group -> assertEquals(BOUND, sitesOf(group.nodes())));
+    assertEquals(8, groups.stream().flatMap(group -> group.nodes().stream()).distinct().count());
+    assertEquals(
+        List.of(), PlacementGroupPlanner.plan(nodes(Set.of(), id -> true), groups, 3, BOUND, 4));
+  }
+
+  @Test
+  void dataMovesToEmptierNodesOfItsOwnSiteOnly() {
+    List<PlacementGroup> moves =
+        BalancePlanner.plan(
+            nodes(Set.of(), id -> id == NODES || site(id).equals("c")),
+            formed(Set.of(NODES)),
+            new BalancePlanner.Rule(10, 8, 4),
+            new BalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> false));
+    assertFalse(moves.isEmpty());
+    moves.forEach(group -> assertEquals(BOUND, sitesOf(group.writers())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  void repairKeepsTheCopiesOfEachSite(long seed) {
+    Random random = new Random(seed);
+    List<PlacementGroup> groups = formed(Set.of());
+    Set<Integer> lost = new TreeSet<>();
+    for (int step = 0; step < 500; step++) {
+      int node = 1 + random.nextInt(NODES);
+      if (!lost.remove(node)) {
+        lost.add(node);
+      }
+      repair(groups, lost, random);
+    }
+    Set<Integer> forGood = Set.of(1, 3, 4, 6);
+    for (int step = 0; step < 200; step++) {
+      repair(groups, forGood, random);
+    }
+    for (PlacementGroup group : groups) {
+      assertEquals(BOUND, sitesOf(group.full()), group::toString);
+      assertEquals(group.full(), group.holders(), group::toString);
+      assertTrue(Collections.disjoint(forGood, group.full()), group::toString);
+    }
+  }
+
+  private static void repair(List<PlacementGroup> groups, Set<Integer> lost, Random random) {
+    RepairPlanner.Sight sight =
+        new RepairPlanner.Sight(
+            lost::contains, (group, member) -> random.nextBoolean(), group -> random.nextBoolean());
+    for (PlacementGroup group : RepairPlanner.plan(nodes(lost, id -> true), groups, sight)) {
+      groups.set(group.id(), group);
+      assertEquals(0, sitesOf(group.nodes()).at("c"), group::toString);
+      for (String site : BOUND.names()) {
+        assertTrue(sitesOf(group.holders()).at(site) >= BOUND.at(site), group::toString);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a", "a=0", "a=1,", "a=1,a=1", "=1", "a=-1", "a=1, b=1"})
+  void whatIsNoListOfSitesIsRefused(String text) {
+    assertThrows(IllegalArgumentException.class, () -> SiteCopies.parse(text));
+  }
+}

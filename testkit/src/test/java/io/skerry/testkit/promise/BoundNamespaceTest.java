@@ -1,0 +1,99 @@
+package io.skerry.testkit.promise;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.ClusterAdmin;
+import io.skerry.client.NamespaceSpec;
+import io.skerry.client.Skerry;
+import io.skerry.client.SkerryException;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.SiteCopies;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The contents of a namespace that is bound to a site never reach another one. Nodes s1 and s3
+/// stand at site a, s2 at b; later come s4 at b and s5 at a.
+class BoundNamespaceTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int FILES = 12;
+  private static final String FETCHED = "skerry_storage_chunks_fetched";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void contentsAreWrittenAndRepairedAtTheirSiteOnly() throws Exception {
+    ClusterSpec spec =
+        new ClusterSpec(1, 3, 2, "256m")
+            .withSetting("holdMillis", 2_000)
+            .withSetting("nodeLeaseMillis", 3_000)
+            .withSetting("nodeOutMillis", 5_000)
+            .withSetting("placementGroupsPerNode", 2);
+    try (LocalCluster cluster = LocalCluster.start(spec, directory);
+        Skerry admin = Skerry.connect(cluster.config("admin", "b"))) {
+      NamespaceSpec wish = NamespaceSpec.of("here").withSites(SiteCopies.parse("a=2"));
+      assertEquals(2, admin.cluster().createNamespace(wish).copies());
+      for (int i = 0; i < FILES; i++) {
+        Contents.write(admin.files(), "/here/f" + i, content(i));
+      }
+      whatWouldBreakItIsRefused(admin.cluster());
+      long bytes = IntStream.range(0, FILES).mapToLong(i -> content(i).length).sum();
+      awaitHeld(cluster, Map.of("s1", bytes, "s2", 0L, "s3", bytes));
+
+      cluster.kill("s1");
+      await()
+          .atMost(PATIENCE)
+          .until(() -> admin.cluster().health().problems().toString().contains("bound to a=2"));
+      cluster.addStorageNode();
+      cluster.addStorageNode();
+      awaitHeld(cluster, Map.of("s2", 0L, "s4", 0L, "s5", bytes));
+      assertEquals(0, StatusPages.metric(cluster, "s4", FETCHED));
+      cluster.kill("s3");
+      for (int i = 0; i < FILES; i++) {
+        assertArrayEquals(content(i), Contents.read(admin.files(), "/here/f" + i));
+      }
+    }
+  }
+
+  private static void whatWouldBreakItIsRefused(ClusterAdmin admin) {
+    NamespaceSpec other = NamespaceSpec.of("other").withSites(SiteCopies.parse("a=1,b=2"));
+    assertRefused("Site b has 1 storage nodes", () -> admin.createNamespace(other));
+    assertRefused("3 copies together", () -> admin.createNamespace(other.withCopies(2, 1)));
+    assertRefused("with the metadata", () -> admin.setInline("here", 4_096));
+    assertRefused("in fragments", () -> admin.setCoding("here", new Coding(4, 2), Duration.ZERO));
+    assertRefused("add a node at a", () -> admin.drainNode("s1"));
+  }
+
+  private static void assertRefused(String words, Executable call) {
+    String message = String.valueOf(assertThrows(SkerryException.class, call).getMessage());
+    assertTrue(message.contains(words), message);
+  }
+
+  private static void awaitHeld(LocalCluster cluster, Map<String, Long> bytes) {
+    for (Map.Entry<String, Long> node : bytes.entrySet()) {
+      await(node.toString())
+          .atMost(PATIENCE)
+          .until(
+              () ->
+                  (long) StatusPages.metric(cluster, node.getKey(), "skerry_storage_content_bytes"),
+              node.getValue()::equals);
+    }
+  }
+
+  /// Some so small that metadata servers would keep them otherwise.
+  private static byte[] content(int i) {
+    return Contents.of(i, i % 2 == 0 ? 100 : 400_000);
+  }
+}
