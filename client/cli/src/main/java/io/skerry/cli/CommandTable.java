@@ -25,6 +25,7 @@ import io.skerry.cli.admin.NamespaceCoding;
 import io.skerry.cli.admin.NamespaceCommand;
 import io.skerry.cli.admin.NamespaceCompression;
 import io.skerry.cli.admin.NamespaceCreate;
+import io.skerry.cli.admin.NamespaceGrant;
 import io.skerry.cli.admin.NamespaceHome;
 import io.skerry.cli.admin.NamespaceInline;
 import io.skerry.cli.admin.NamespaceList;
@@ -225,6 +226,7 @@ final class CommandTable {
                 .addSubcommand("list", new NamespaceList(handed))
                 .addSubcommand("create", new NamespaceCreate(handed))
                 .addSubcommand("show", new NamespaceShow(handed))
+                .addSubcommand("grant", new NamespaceGrant(handed))
                 .addSubcommand("quota", new NamespaceQuota(handed))
                 .addSubcommand("home", new NamespaceHome(handed))
                 .addSubcommand("inline", new NamespaceInline(handed))

@@ -5,6 +5,7 @@ import io.skerry.client.metadata.BackupCalls;
 import io.skerry.client.metadata.KeyCalls;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class ClusterAdmin {
   }
 
   public NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException {
-    return calls.createNamespace(spec);
+    return calls.policies().createNamespace(spec);
   }
 
   /// Has the metadata of a namespace led at a site: who changes something there waits for no long
@@ -64,7 +65,7 @@ public final class ClusterAdmin {
   ///
   /// @param site of a metadata server; empty: any
   public NamespaceStatus setHomeSite(String namespace, String site) throws SkerryException {
-    return calls.setHomeSite(namespace, site);
+    return calls.policies().setHomeSite(namespace, site);
   }
 
   /// Says which files the metadata service keeps itself from now on. What is there stays where it
@@ -72,14 +73,14 @@ public final class ClusterAdmin {
   ///
   /// @param bytes of the largest, at most 65,536; 0: storage nodes take everything
   public NamespaceStatus setInline(String namespace, int bytes) throws SkerryException {
-    return calls.setInline(namespace, bytes);
+    return calls.policies().setInline(namespace, bytes);
   }
 
   /// Says how clients compress what they write to a namespace from now on. What is there stays as
   /// it is, and can be read whatever is said here.
   public NamespaceStatus setCompression(String namespace, Compression compression)
       throws SkerryException {
-    return calls.setCompression(namespace, compression);
+    return calls.policies().setCompression(namespace, compression);
   }
 
   /// Has contents that are not new any more cut into fragments, which take less room than copies
@@ -89,12 +90,12 @@ public final class ClusterAdmin {
   /// @param age that contents must have
   public NamespaceStatus setCoding(String namespace, Coding coding, Duration age)
       throws SkerryException {
-    return calls.setCoding(namespace, Optional.of(coding), age.toSeconds());
+    return calls.policies().setCoding(namespace, Optional.of(coding), age.toSeconds());
   }
 
   /// Has all contents that are still in copies stay so.
   public NamespaceStatus keepCopies(String namespace) throws SkerryException {
-    return calls.setCoding(namespace, Optional.empty(), 0);
+    return calls.policies().setCoding(namespace, Optional.empty(), 0);
   }
 
   /// Limits what a namespace may hold. What is there stays, even if it is more. What was deleted
@@ -104,7 +105,7 @@ public final class ClusterAdmin {
   /// @param inodes files, directories and other things; 0: no limit
   public NamespaceStatus setQuota(String namespace, long bytes, long inodes)
       throws SkerryException {
-    return calls.setQuota(namespace, bytes, inodes);
+    return calls.policies().setQuota(namespace, bytes, inodes);
   }
 
   /// Says how long what is removed from a namespace can be brought back: {@link FileSystem#trash}.
@@ -112,11 +113,21 @@ public final class ClusterAdmin {
   ///
   /// @param time in whole seconds; zero: what is removed is gone
   public NamespaceStatus setTrash(String namespace, Duration time) throws SkerryException {
-    return calls.setTrash(namespace, time.toSeconds());
+    return calls.policies().setTrash(namespace, time.toSeconds());
+  }
+
+  /// Gives a role in a namespace instead of the one before; its owners may, too. Of the roles that
+  /// fit somebody the highest counts, and at first everybody is a writer. What is taken away is
+  /// gone everywhere within a minute, for files that are open, too.
+  ///
+  /// @param grantee `everybody`, `user:NAME` or `group:NAME`
+  public NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
+      throws SkerryException {
+    return calls.policies().grantRole(namespace, grantee, role);
   }
 
   public List<NamespaceStatus> namespaces() throws SkerryException {
-    return calls.namespaces();
+    return calls.policies().namespaces();
   }
 
   /// Refuses, within a minute, all certificates and join tokens that a user was given until now.

@@ -69,7 +69,9 @@ public final class FileSystem {
 
   public FileStatus stat(String path, Links links) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    return parsed.isTop() ? names.top(admin.namespaces().size()) : names.stat(parsed, links);
+    return parsed.isTop()
+        ? names.top(admin.policies().namespaces().size())
+        : names.stat(parsed, links);
   }
 
   /// The attributes of a file, directory or link, and how long they may be given again by somebody
@@ -142,10 +144,17 @@ public final class FileSystem {
     return new DirectoryListing(names.names(directory, ""), after -> names.names(directory, after));
   }
 
+  /// Those that the caller may enter.
   private Page namespaces() throws SkerryException {
     List<FileStatus> roots = new ArrayList<>();
-    for (NamespaceStatus namespace : admin.namespaces()) {
-      roots.add(names.stat(new RemotePath(namespace.name(), List.of())));
+    for (NamespaceStatus namespace : admin.policies().namespaces()) {
+      try {
+        roots.add(names.stat(new RemotePath(namespace.name(), List.of())));
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+          throw e;
+        }
+      }
     }
     return new Page(roots, false, "");
   }

@@ -2,7 +2,9 @@ package io.skerry.client;
 
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteCopies;
+import java.util.Map;
 import java.util.Optional;
 
 /// A namespace as the cluster keeps it.
@@ -19,6 +21,7 @@ import java.util.Optional;
 /// @param homeSite where its metadata is led if that is possible; empty: anywhere
 /// @param codedBytes contents that lie in fragments now; told in listings only
 /// @param sites where the copies lie
+/// @param roles by `everybody`, `user:NAME` and `group:NAME`
 public record NamespaceStatus(
     int id,
     String name,
@@ -39,4 +42,5 @@ public record NamespaceStatus(
     long codingAfterSeconds,
     String homeSite,
     long codedBytes,
-    SiteCopies sites) {}
+    SiteCopies sites,
+    Map<String, NamespaceRole> roles) {}

@@ -2,11 +2,18 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Roles;
 import io.skerry.proto.stored.NamespaceRow;
+import io.skerry.proto.stored.RoleRow;
+import io.skerry.proto.stored.RolesRow;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteCopies;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Namespaces to stored messages and back.
 final class NamespaceRows {
@@ -21,6 +28,13 @@ final class NamespaceRows {
                 row.setCodingData(rule.coding().data())
                     .setCodingParity(rule.coding().parity())
                     .setCodingAfterSeconds(rule.afterSeconds()));
+    if (!r.roles().equals(Roles.OPEN)) {
+      row.setRoles(
+          RolesRow.newBuilder()
+              .setEverybody(r.roles().everybody().number())
+              .addAllUsers(rows(r.roles().users()))
+              .addAllGroups(rows(r.roles().groups())));
+    }
     return row.setId(r.id())
         .setName(r.name())
         .setUid(r.uid())
@@ -71,6 +85,28 @@ final class NamespaceRows {
         r.getKeyVersion(),
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),
         r.getTrashSeconds(),
-        r.getHomeSite());
+        r.getHomeSite(),
+        r.hasRoles() ? roles(r.getRoles()) : Roles.OPEN);
+  }
+
+  private static List<RoleRow> rows(SortedMap<Integer, NamespaceRole> roles) {
+    return roles.entrySet().stream()
+        .map(it -> RoleRow.newBuilder().setId(it.getKey()).setRole(it.getValue().number()).build())
+        .toList();
+  }
+
+  private static Roles roles(RolesRow r) {
+    return new Roles(role(r.getEverybody()), byId(r.getUsersList()), byId(r.getGroupsList()));
+  }
+
+  private static SortedMap<Integer, NamespaceRole> byId(List<RoleRow> rows) {
+    SortedMap<Integer, NamespaceRole> roles = new TreeMap<>();
+    rows.forEach(row -> roles.put(row.getId(), role(row.getRole())));
+    return roles;
+  }
+
+  private static NamespaceRole role(int number) {
+    return NamespaceRole.ofNumber(number)
+        .orElseThrow(() -> new IllegalArgumentException("namespace role " + number));
   }
 }

@@ -2,9 +2,12 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
 /// What the permission bits and the ACL of an inode allow a caller, as POSIX has it: without an ACL
@@ -59,6 +62,26 @@ public final class Permissions {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
     require(state, caller, inode, bits);
+  }
+
+  /// Refuses unless the caller has at least this role. Whom a namespace was made for is always an
+  /// owner, so that nobody shuts everybody out.
+  public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)
+      throws RejectedException {
+    Roles roles = namespace.roles();
+    boolean has =
+        roles.everybody().includes(needed)
+            || caller.superuser()
+            || caller.uid() == namespace.uid()
+            || roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE).includes(needed)
+            || roles.groups().entrySet().stream()
+                .anyMatch(group -> group.getValue().includes(needed) && caller.in(group.getKey()));
+    if (!has) {
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED,
+          "Permission denied: this takes the role %s in /%s, which its owners can grant"
+              .formatted(needed, namespace.name()));
+    }
   }
 
   public static boolean ownerOrSuperuser(Caller caller, Inode inode) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 /// @param quota what it may hold
 /// @param trashSeconds how long what is removed can be brought back; 0: not at all
 /// @param homeSite where the leader of its group shall stand; empty: anywhere
+/// @param roles who may enter, and change something
 @SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
 public record Namespace(
     int id,
@@ -30,7 +31,8 @@ public record Namespace(
     int keyVersion,
     Quota quota,
     long trashSeconds,
-    String homeSite)
+    String homeSite,
+    Roles roles)
     implements Row {
 
   /// One without quota and trash.
@@ -44,7 +46,20 @@ public record Namespace(
       Policy policy,
       byte[] wrappedKey,
       int keyVersion) {
-    this(id, name, uid, gid, mode, group, policy, wrappedKey, keyVersion, Quota.NONE, 0, "");
+    this(
+        id,
+        name,
+        uid,
+        gid,
+        mode,
+        group,
+        policy,
+        wrappedKey,
+        keyVersion,
+        Quota.NONE,
+        0,
+        "",
+        Roles.OPEN);
   }
 
   /// How the bytes are kept.
@@ -121,7 +136,19 @@ public record Namespace(
   /// The same with another key.
   public Namespace withKey(byte[] wrapped, int version) {
     return new Namespace(
-        id, name, uid, gid, mode, group, policy, wrapped, version, quota, trashSeconds, homeSite);
+        id,
+        name,
+        uid,
+        gid,
+        mode,
+        group,
+        policy,
+        wrapped,
+        version,
+        quota,
+        trashSeconds,
+        homeSite,
+        roles);
   }
 
   /// Whether its key was destroyed: nothing in it can be read or written.
@@ -131,7 +158,19 @@ public record Namespace(
 
   private Namespace with(Policy how, Quota limits, long trash) {
     return new Namespace(
-        id, name, uid, gid, mode, group, how, wrappedKey, keyVersion, limits, trash, homeSite);
+        id,
+        name,
+        uid,
+        gid,
+        mode,
+        group,
+        how,
+        wrappedKey,
+        keyVersion,
+        limits,
+        trash,
+        homeSite,
+        roles);
   }
 
   /// The same with its metadata led at another site.
@@ -148,6 +187,25 @@ public record Namespace(
         keyVersion,
         quota,
         trashSeconds,
+        changed,
+        roles);
+  }
+
+  /// The same for other people.
+  public Namespace withRoles(Roles changed) {
+    return new Namespace(
+        id,
+        name,
+        uid,
+        gid,
+        mode,
+        group,
+        policy,
+        wrappedKey,
+        keyVersion,
+        quota,
+        trashSeconds,
+        homeSite,
         changed);
   }
 
@@ -193,6 +251,7 @@ public record Namespace(
         && quota.equals(n.quota)
         && trashSeconds == n.trashSeconds
         && homeSite.equals(n.homeSite)
+        && roles.equals(n.roles)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.InlineRoom;
+import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.membership.RootDirectory;
@@ -11,12 +12,14 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.security.Behalf;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Revocations;
 import io.skerry.proto.security.ShownToken;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +49,15 @@ public final class Access {
 
   /// A namespace and the replica here of the group that holds it.
   record Place(Namespace namespace, GroupReplica replica) {
+    /// @throws Failure PERMISSION_DENIED unless the caller has at least this role here
+    void require(Caller caller, NamespaceRole needed) {
+      try {
+        Permissions.requireRole(caller, namespace, needed);
+      } catch (RejectedException e) {
+        throw new Failure(e.code(), String.valueOf(e.getMessage()));
+      }
+    }
+
     /// What the group's servers can take of contents now. Never more than is left free beside them,
     /// for names need room, too.
     InlineRoom inlineRoom() {
@@ -148,7 +160,8 @@ public final class Access {
     return caller();
   }
 
-  /// Finds a namespace by its name. This server leads its group and the group has adopted it.
+  /// Finds a namespace by its name. The caller has a role there, this server leads its group, and
+  /// the group has adopted it.
   Place place(String name) {
     return place(name, Optional.empty());
   }
@@ -164,14 +177,18 @@ public final class Access {
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     refuseStale();
+    Place place = new Place(namespace, replica);
+    if (!namespace.roles().everybody().includes(NamespaceRole.READER)) {
+      place.require(caller(), NamespaceRole.READER);
+    }
     if (adoption.isAdopted(replica, namespace.id())) {
-      return new Place(namespace, replica);
+      return place;
     }
     MayWait.here();
     if (!adoption.awaitAdopted(replica, namespace, ADOPTION_PATIENCE)) {
       throw new Failure(ErrorCode.RETRY, "namespace \"" + name + "\" is not ready yet");
     }
-    return new Place(namespace, replica);
+    return place;
   }
 
   private GroupReplica replica(int group) {

@@ -25,6 +25,7 @@ import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.DescribeClusterRequest;
+import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.GroupReply;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.HealthRequest;
@@ -44,6 +45,7 @@ import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RevokeUserRequest;
+import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.SetActingRequest;
 import io.skerry.proto.rpc.SetCodingRequest;
 import io.skerry.proto.rpc.SetCompressionRequest;
@@ -57,6 +59,7 @@ import io.skerry.proto.rpc.UserReply;
 import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -197,6 +200,14 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void setHome(SetHomeRequest request, StreamObserver<NamespaceReply> observer) {
     String what = request.getNamespace() + ' ' + request.getSite();
     change(observer, "SetHome", what, () -> namespaces.settle(request));
+  }
+
+  @Override
+  public void grantRole(GrantRoleRequest request, StreamObserver<NamespaceReply> observer) {
+    RoleGrant grant = request.getGrant();
+    String role = NamespaceRole.ofNumber(grant.getRole()).map(Object::toString).orElse("?");
+    String what = request.getNamespace() + ' ' + grant.getGrantee() + ' ' + role;
+    change(observer, "GrantRole", what, () -> namespaces.grant(request));
   }
 
   @Override

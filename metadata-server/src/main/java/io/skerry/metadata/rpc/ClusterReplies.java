@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.metadata.command.GrantRole;
 import io.skerry.metadata.membership.HealthCheck;
 import io.skerry.metadata.membership.NodeLedger;
 import io.skerry.metadata.membership.Peers;
@@ -9,6 +10,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.CodingInfo;
@@ -19,9 +21,12 @@ import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.PlacementGroupInfo;
 import io.skerry.proto.rpc.Problem;
+import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.UserInfo;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -163,12 +168,28 @@ final class ClusterReplies {
         .setChunkBytes(namespace.policy().chunkBytes())
         .setInlineBytes(namespace.policy().inlineBytes())
         .setHomeSite(namespace.homeSite())
+        .addAllRoles(roles(namespace, rows))
         .addAllSites(namespace.policy().sites().ofCopies())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
         .setTrashSeconds(namespace.trashSeconds())
         .setCompression(namespace.policy().compression().number())
         .build();
+  }
+
+  private static List<RoleGrant> roles(Namespace namespace, RootRows rows) {
+    Roles roles = namespace.roles().withUser(namespace.uid(), NamespaceRole.OWNER);
+    List<RoleGrant> all = new ArrayList<>();
+    roles.users().forEach((uid, role) -> all.add(grant(GrantRole.USER + rows.userName(uid), role)));
+    roles
+        .groups()
+        .forEach((gid, role) -> all.add(grant(GrantRole.GROUP + rows.groupName(gid), role)));
+    all.add(grant(GrantRole.EVERYBODY, roles.everybody()));
+    return all;
+  }
+
+  private static RoleGrant grant(String grantee, NamespaceRole role) {
+    return RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
   }
 
   /// @param role what the caller's certificate says, or empty

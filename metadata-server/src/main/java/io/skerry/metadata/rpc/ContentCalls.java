@@ -130,7 +130,7 @@ final class ContentCalls {
             .toList();
     AllocateChunks command = new AllocateChunks(caller, namespace.id(), demand, newKeys);
     mutations.submit(
-        new Mutations.Order(place.replica(), caller, request.getId(), command),
+        new Mutations.Order(place, caller, request.getId(), command),
         call,
         (applied, view) -> {
           Replies.Writer writer = new Replies.Writer(request.getId().getSession(), access.rows());
@@ -165,7 +165,7 @@ final class ContentCalls {
             given(request),
             request.getIfVersion());
     mutations.submit(
-        new Mutations.Order(place.replica(), caller, request.getId(), command),
+        new Mutations.Order(place, caller, request.getId(), command),
         call,
         (applied, view) -> {
           if (request.getCloses()) {

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.delegation.Client;
@@ -18,6 +19,7 @@ import io.skerry.proto.rpc.DelegationRecall;
 import io.skerry.proto.rpc.DelegationRenewal;
 import io.skerry.proto.rpc.DelegationRenewed;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +38,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
   private boolean closed;
   private volatile Optional<Begun> begun = Optional.empty();
 
-  private record Begun(GroupReplica replica, long lease) {
+  private record Begun(GroupReplica replica, String namespace, long lease) {
     DelegationTable table() {
       return replica.delegations();
     }
@@ -87,7 +89,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     if (lease.isEmpty()) {
       throw new Failure(ErrorCode.BUSY, "no lease now: too many clients, or the session is ending");
     }
-    begun = Optional.of(new Begun(place.replica(), lease.getAsLong()));
+    begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
     try {
       requireSession(place.replica(), caller, message.getSession());
     } catch (Failure e) {
@@ -133,7 +135,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     for (Delegated forgotten : message.getReturnedList()) {
       lease.table().returned(lease.lease(), forgotten.getNumber(), forgotten.getInodesList());
     }
-    access.caller();
+    Caller caller = access.caller();
+    Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
+    new Access.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
     if (!lease.replica().leased()) {
       return; // the next renewal may find a lease again
     }

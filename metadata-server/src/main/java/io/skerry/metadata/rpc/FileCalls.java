@@ -99,9 +99,7 @@ final class FileCalls {
 
   <R> void submit(Ask ask, Wanted wanted, Answers.Open<R> call, GroupCalls.Reply<R> reply) {
     mutations.submit(
-        new Mutations.Order(ask.place().replica(), ask.caller(), wanted.id(), wanted.command()),
-        call,
-        reply);
+        new Mutations.Order(ask.place(), ask.caller(), wanted.id(), wanted.command()), call, reply);
   }
 
   /// The inode that a command has changed, its first id, as it is now. Somebody may have removed it

@@ -83,7 +83,7 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
                   wish.owner(),
                   wish.range());
           mutations.submit(
-              new Mutations.Order(place.replica(), caller, request.getId(), command),
+              new Mutations.Order(place, caller, request.getId(), command),
               call,
               (applied, view) ->
                   ReleaseLocksReply.newBuilder()

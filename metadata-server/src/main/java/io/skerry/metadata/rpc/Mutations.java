@@ -7,6 +7,7 @@ import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -39,6 +40,9 @@ public final class Mutations {
   /// Submits and answers the call when the command is applied, without a thread that waits.
   <R> void submit(Order order, Answers.Open<R> call, GroupCalls.Reply<R> reply) {
     Scopes.requirePermitted(order.replica(), order.command());
+    if (!Scopes.harmless(order.command())) {
+      order.place().require(order.caller(), NamespaceRole.WRITER);
+    }
     RequestKey request = Translation.request(order.id());
     calls.submit(
         order.replica(),
@@ -50,8 +54,12 @@ public final class Mutations {
         });
   }
 
-  /// What somebody asks a group to do.
-  record Order(GroupReplica replica, Caller caller, RequestId id, Command command) {}
+  /// What somebody asks to be done in a namespace.
+  record Order(Access.Place place, Caller caller, RequestId id, Command command) {
+    GroupReplica replica() {
+      return place.replica();
+    }
+  }
 
   /// Submits a command that no session is needed for.
   GroupCalls.Applied submitFree(GroupReplica replica, Caller caller, Command command) {

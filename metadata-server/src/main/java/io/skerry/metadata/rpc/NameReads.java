@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.SumTreeRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,9 @@ final class NameReads {
         Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
     int rights = request.getRights() & Permissions.ALL;
+    if ((rights & Permissions.WRITE) != 0) {
+      ask.place().require(ask.caller(), NamespaceRole.WRITER);
+    }
     Lookup query = new Lookup(ask.caller(), ask.target(), rights);
     long lease = request.getDelegationLease();
     StatReply reply =

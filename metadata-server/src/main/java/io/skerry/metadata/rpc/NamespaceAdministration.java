@@ -4,6 +4,7 @@ import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
+import io.skerry.metadata.command.GrantRole;
 import io.skerry.metadata.command.SetCoding;
 import io.skerry.metadata.command.SetCompression;
 import io.skerry.metadata.command.SetHome;
@@ -19,6 +20,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
+import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceReply;
@@ -32,6 +34,8 @@ import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.Optional;
@@ -132,6 +136,18 @@ final class NamespaceAdministration {
         caller -> new SetInline(caller, request.getNamespace(), request.getBytes()));
   }
 
+  /// Gives a role; the only change that takes no administrator.
+  NamespaceReply grant(GrantRoleRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = Access.identity().role() == Role.USER ? access.caller() : access.admin();
+    NamespaceRole role =
+        NamespaceRole.ofNumber(request.getGrant().getRole())
+            .orElseThrow(() -> Translation.invalid("this server knows no such role"));
+    Command command =
+        new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
+    return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
+  }
+
   /// Says where the metadata is led.
   NamespaceReply settle(SetHomeRequest request) {
     return changed(
@@ -185,7 +201,10 @@ final class NamespaceAdministration {
   }
 
   private NamespaceReply changed(RequestId id, Function<Caller, Command> command) {
-    Namespace namespace = change(id, command);
+    return reply(change(id, command));
+  }
+
+  private NamespaceReply reply(Namespace namespace) {
     return NamespaceReply.newBuilder()
         .setNamespace(ClusterReplies.namespace(namespace, access.rows()))
         .build();
@@ -197,7 +216,10 @@ final class NamespaceAdministration {
   Namespace change(RequestId id, Function<Caller, Command> command) {
     GroupReplica root = access.root();
     Caller caller = access.admin();
-    long changed = mutations.submit(root, caller, id, command.apply(caller)).id();
+    return adopted(root, mutations.submit(root, caller, id, command.apply(caller)).id());
+  }
+
+  private Namespace adopted(GroupReplica root, long changed) {
     Namespace namespace =
         calls
             .readApplied(root, view -> view.get(Namespace.key((int) changed)))

@@ -51,7 +51,8 @@ final class Scopes {
     }
   }
 
-  private static boolean harmless(Command command) {
+  /// Whether who only reads needs it.
+  static boolean harmless(Command command) {
     return command instanceof ReleaseLocks
         || (command instanceof TakeLock take && !take.wish().exclusive());
   }

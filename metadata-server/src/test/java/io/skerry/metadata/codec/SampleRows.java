@@ -37,6 +37,7 @@ import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RevokedToken;
+import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
@@ -52,6 +53,7 @@ import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.proto.types.TokenScope;
@@ -246,7 +248,8 @@ public final class SampleRows {
               1,
               new Namespace.Quota(1L << 41, 5_000_000),
               86_400,
-              ""),
+              "",
+              Roles.OPEN),
           new Node(
               4,
               "s4",
@@ -267,6 +270,29 @@ public final class SampleRows {
           new Node(7, "w1", Role.WORKER, new Node.Place("a", "r1"), "", true, new Node.Space(0, 0))
               .revokedAt(1_800_000_000_000L),
           PEER,
+          new Namespace(
+                  4,
+                  "bound",
+                  1000,
+                  1001,
+                  0700,
+                  1,
+                  new Namespace.Policy(
+                      3,
+                      2,
+                      65_536,
+                      16 << 20,
+                      0,
+                      Compression.NONE,
+                      Optional.empty(),
+                      SiteCopies.parse("a=2,b=1")),
+                  new byte[] {7},
+                  1)
+              .withRoles(
+                  Roles.OPEN
+                      .withEverybody(NamespaceRole.NONE)
+                      .withUser(1002, NamespaceRole.OWNER)
+                      .withGroup(27, NamespaceRole.READER)),
           new PlacementGroup(21, 2, List.of(4, 5, 6)),
           MOVING,
           new PlacementGroup(24, 1, List.of(5)).in(23),

@@ -7,6 +7,7 @@ import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceStatus;
 import io.skerry.proto.types.Coding;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,6 +60,8 @@ public final class NamespaceList implements Callable<Integer> {
   }
 
   static Map<String, Object> json(NamespaceStatus namespace) {
+    Map<String, Object> roles = new LinkedHashMap<>();
+    namespace.roles().forEach((grantee, role) -> roles.put(grantee, role.toString()));
     return Json.object(
         "id",
         namespace.id(),
@@ -98,6 +101,8 @@ public final class NamespaceList implements Callable<Integer> {
         namespace.homeSite(),
         "sites",
         namespace.sites().ofCopies(),
+        "roles",
+        roles,
         "codedBytes",
         namespace.codedBytes());
   }

@@ -48,6 +48,7 @@ public final class NamespaceShow implements Callable<Integer> {
     terminal.line("name:           " + found.name());
     terminal.line("owner:          " + found.owner() + ':' + found.group());
     terminal.line("mode:           " + NamespaceList.octal(found));
+    terminal.line("roles:          " + NamespaceGrant.words(found));
     terminal.line("copies:         " + found.copies() + ", a write waits for " + found.minCopies());
     terminal.line("sites:          " + found.sites());
     terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");

@@ -6,19 +6,15 @@ import io.skerry.client.BackgroundJob;
 import io.skerry.client.ClusterDescription;
 import io.skerry.client.HealthReport;
 import io.skerry.client.IdRange;
-import io.skerry.client.NamespaceSpec;
-import io.skerry.client.NamespaceStatus;
 import io.skerry.client.NewAccessToken;
 import io.skerry.client.SkerryException;
 import io.skerry.client.UserAccount;
 import io.skerry.client.UserGroup;
 import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
-import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.CreateAccessTokenReply;
 import io.skerry.proto.rpc.CreateAccessTokenRequest;
 import io.skerry.proto.rpc.CreateGroupRequest;
-import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
 import io.skerry.proto.rpc.DescribeClusterRequest;
@@ -27,9 +23,7 @@ import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.ListGroupsRequest;
 import io.skerry.proto.rpc.ListJobsReply;
 import io.skerry.proto.rpc.ListJobsRequest;
-import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.ListUsersRequest;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
@@ -37,20 +31,11 @@ import io.skerry.proto.rpc.RevokeAccessTokenReply;
 import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.SetActingRequest;
-import io.skerry.proto.rpc.SetCodingRequest;
-import io.skerry.proto.rpc.SetCompressionRequest;
-import io.skerry.proto.rpc.SetHomeRequest;
-import io.skerry.proto.rpc.SetInlineRequest;
-import io.skerry.proto.rpc.SetQuotaRequest;
-import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.WhoAmIRequest;
-import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /// Calls to the cluster service, answered by the leader of group 0.
 public final class AdminCalls {
@@ -73,129 +58,9 @@ public final class AdminCalls {
             ClusterServiceGrpc.getHealthMethod(), HealthRequest.getDefaultInstance()));
   }
 
-  public NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException {
-    NamespaceInfo.Builder namespace =
-        NamespaceInfo.newBuilder()
-            .setName(spec.name())
-            .setOwner(spec.owner())
-            .setGroup(spec.group())
-            .setMode(spec.mode())
-            .setCopies(spec.copies())
-            .addAllSites(spec.sites().ofCopies())
-            .setMinCopies(spec.minCopies())
-            .setBlockBytes(spec.blockBytes())
-            .setChunkBytes(spec.chunkBytes());
-    spec.inlineBytes().ifPresent(namespace::setInlineBytes);
-    spec.compression().ifPresent(wanted -> namespace.setCompression(wanted.number()));
-    return ClusterTranslation.namespace(
-        calls
-            .mutateCluster(
-                "namespace " + spec.name(),
-                ClusterServiceGrpc.getCreateNamespaceMethod(),
-                id -> CreateNamespaceRequest.newBuilder().setId(id).setNamespace(namespace).build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setHomeSite(String namespace, String site) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetHomeMethod(),
-                id ->
-                    SetHomeRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setSite(site)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setInline(String namespace, int bytes) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetInlineMethod(),
-                id ->
-                    SetInlineRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setBytes(bytes)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setCompression(String namespace, Compression compression)
-      throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetCompressionMethod(),
-                id ->
-                    SetCompressionRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setCompression(compression.number())
-                        .build())
-            .getNamespace());
-  }
-
-  /// @param coding empty: contents stay in copies
-  public NamespaceStatus setCoding(String namespace, Optional<Coding> coding, long afterSeconds)
-      throws SkerryException {
-    SetCodingRequest.Builder request = SetCodingRequest.newBuilder().setNamespace(namespace);
-    coding.ifPresent(
-        wanted ->
-            request.setCoding(
-                CodingInfo.newBuilder()
-                    .setData(wanted.data())
-                    .setParity(wanted.parity())
-                    .setAfterSeconds(afterSeconds)));
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetCodingMethod(), id -> request.clone().setId(id).build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setTrash(String namespace, long seconds) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetTrashMethod(),
-                id ->
-                    SetTrashRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setSeconds(seconds)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setQuota(String namespace, long bytes, long inodes)
-      throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetQuotaMethod(),
-                id ->
-                    SetQuotaRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setBytes(bytes)
-                        .setInodes(inodes)
-                        .build())
-            .getNamespace());
-  }
-
-  public List<NamespaceStatus> namespaces() throws SkerryException {
-    return calls
-        .queryCluster(
-            ClusterServiceGrpc.getListNamespacesMethod(),
-            ListNamespacesRequest.getDefaultInstance())
-        .getNamespacesList()
-        .stream()
-        .map(ClusterTranslation::namespace)
-        .toList();
+  /// Those about namespaces.
+  public PolicyCalls policies() {
+    return new PolicyCalls(calls);
   }
 
   public UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException {

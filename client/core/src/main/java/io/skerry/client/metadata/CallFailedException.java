@@ -67,6 +67,9 @@ public final class CallFailedException extends Exception {
 
   private String words() {
     String own = String.valueOf(getMessage());
+    if (own.startsWith(code.text() + ": ")) {
+      return own; // the server knows of a reason that the path does not show
+    }
     if (PLAIN.contains(code) || own.isEmpty() || own.equals(code.text())) {
       return code.text();
     }

@@ -17,13 +17,18 @@ import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// Answers of the cluster service as the records that users see.
@@ -105,7 +110,17 @@ final class ClusterTranslation {
         namespace.getCoding().getAfterSeconds(),
         namespace.getHomeSite(),
         namespace.getCodedBytes(),
-        new SiteCopies(namespace.getSitesList()));
+        new SiteCopies(namespace.getSitesList()),
+        roles(namespace));
+  }
+
+  private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {
+    Map<String, NamespaceRole> roles = new LinkedHashMap<>();
+    for (RoleGrant grant : namespace.getRolesList()) {
+      NamespaceRole.ofNumber(grant.getRole())
+          .ifPresent(role -> roles.put(grant.getGrantee(), role));
+    }
+    return Collections.unmodifiableMap(roles);
   }
 
   private static Coding coding(CodingInfo coding) {
