@@ -260,6 +260,8 @@ final class AnswerCache {
       byGrant
           .computeIfAbsent(one.getValue(), grant -> Delegated.newBuilder().setNumber(grant))
           .addInodes(one.getKey());
+      // An answer that is late may hang on it by an earlier grant, which ends with this one.
+      open.forEach(question -> question.recalled.add(one.getKey()));
       next.remove();
     }
     return byGrant.values().stream().map(Delegated.Builder::build).toList();

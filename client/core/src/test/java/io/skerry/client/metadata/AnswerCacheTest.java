@@ -73,6 +73,19 @@ class AnswerCacheTest {
     assertTrue(found(question("a")).isEmpty(), "another lease");
   }
 
+  @Test
+  void aLateAnswerIsNotKeptIfWhatItHangsOnWasGivenBackMeanwhile() {
+    lease(Duration.ofMillis(300));
+    AnswerCache.Question slow = cache.ask(question("a"));
+    keep("b", 6, 2);
+    cache.recall(List.of(6L));
+    assertTrue(cache.takeForgotten().get(0).getInodesList().contains(1L), "their directory");
+
+    cache.answered(slow, answer(5), on(1, 1L, 5L), LIFE, List.of());
+
+    assertTrue(found(question("a")).isEmpty(), "nobody would ask it back");
+  }
+
   /// Of a directory whose times change all the time.
   private void place(String name, long inode, long grant) {
     AnswerCache.Question asked = cache.ask(question(name));
