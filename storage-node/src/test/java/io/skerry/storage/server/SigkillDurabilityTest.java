@@ -18,6 +18,7 @@ import io.skerry.storage.testing.MembershipDouble;
 import io.skerry.storage.testing.NodeFolder;
 import io.skerry.storage.testing.NodeProcess;
 import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.SyncTrace;
 import io.skerry.storage.testing.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,25 @@ final class SigkillDurabilityTest {
       assertEquals(0, leftovers());
       assertEquals(0, node.stop());
     }
+  }
+
+  /// P1: the table of a large chunk, its name, the manifest and then the row; the log for a small
+  /// one.
+  @Test
+  void p1_everythingOfAChunkIsSyncedBeforeItsReceipt() throws Exception {
+    try (NodeProcess node = NodeProcess.ready(folder);
+        SyncTrace trace = SyncTrace.of(node.pid(), directory)) {
+      assertSynced(trace, 3_000_000, ".*\\.sst .*chunks .*MANIFEST-.*\\.log.*");
+      assertSynced(trace, 100, ".*\\.log.*");
+    }
+  }
+
+  private void assertSynced(SyncTrace trace, int length, String names) throws IOException {
+    int before = trace.synced().size();
+    ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, 1, counter.getAndIncrement());
+    alice.write(capability(id, ChunkOperation.WRITE), content(id, length));
+    String synced = trace.synced().stream().skip(before).collect(Collectors.joining(" "));
+    assertTrue(synced.matches(names), synced);
   }
 
   @Test
