@@ -10,6 +10,7 @@ import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,7 +25,9 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench meta --threads 1,16,64",
-      "  skerry bench meta --threads 16 --seconds 10 --warm-up 5 --delete --list 10000 --json"
+      "  skerry bench meta --threads 16 --seconds 10 --warm-up 5 --delete --list 10000 --json",
+      "  skerry bench meta --threads 16 --hot",
+      "  skerry bench meta --fill 1000000 --path /demo/many"
     })
 public final class BenchMeta implements Callable<Integer> {
   private static final int THREADS = 8;
@@ -59,6 +62,15 @@ public final class BenchMeta implements Callable<Integer> {
   @Option(names = "--list", paramLabel = "N", description = "List a directory of N entries, too.")
   private int entries;
 
+  @Option(names = "--hot", description = "Let all threads create files in one directory, too.")
+  private boolean hot;
+
+  @Option(
+      names = "--fill",
+      paramLabel = "N",
+      description = "Instead: make N empty files, in thousands, and leave them in DIR/fill.")
+  private Optional<Integer> fill = Optional.empty();
+
   @Mixin private final BenchOptions options = new BenchOptions();
 
   private final Shell shell;
@@ -75,6 +87,9 @@ public final class BenchMeta implements Callable<Integer> {
     if (cacheMebibytes < 0 || cacheMebibytes > CACHE_MEBIBYTES_MAX) {
       throw Failure.usage("--cache must be between 0 and " + CACHE_MEBIBYTES_MAX);
     }
+    if (fill.isPresent()) {
+      return BenchRun.run(shell, options, "meta", new Fill(fill.get()));
+    }
     int[] counts = options.threadCounts(THREADS);
     return BenchRun.run(shell, options, "meta", run -> phases(run, counts));
   }
@@ -84,6 +99,9 @@ public final class BenchMeta implements Callable<Integer> {
       run.warm(unmeasured -> names(unmeasured, "warm", WARM_THREADS, warmUp));
     }
     for (int threads : counts) {
+      if (hot) {
+        together(run, "hot" + threads, threads);
+      }
       names(run, "meta" + threads, threads, options.seconds());
     }
     if (delete) {
@@ -157,6 +175,21 @@ public final class BenchMeta implements Callable<Integer> {
     run.phase(
         "rename", limits, 0, (t, i) -> i < made[t] && rename(files, run.at(folder + "/t" + t), i));
     files.deleteTree(run.at(folder));
+  }
+
+  /// As `create_empty`, but in one folder for all.
+  private void together(BenchRun run, String folder, int threads)
+      throws IOException, InterruptedException {
+    FileSystem files = run.files();
+    files.makeDirectory(run.at(folder), 0755);
+    run.phase(
+        "create_hot",
+        new Phase.Limits(threads, options.seconds(), Math.max(1, OPERATIONS_MAX / threads)),
+        0,
+        (t, i) -> {
+          files.create(run.at(folder + "/t" + t + "f" + i), CreateOptions.defaults()).close();
+          return true;
+        });
   }
 
   /// Which client looks, and what that is called.
