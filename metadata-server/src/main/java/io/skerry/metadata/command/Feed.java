@@ -44,14 +44,14 @@ final class Feed {
       }
     }
     for (Dentry entry : entries.come()) {
-      boolean fromTrash = entries.gone().isEmpty() && nameless(before, entry);
-      Kind fresh = fromTrash || born.contains(entry.child()) ? Kind.CREATED : Kind.LINKED;
-      come(own, entries, entry, fresh, who);
+      boolean created =
+          born.contains(entry.child()) || (entries.gone().isEmpty() && nameless(before, entry));
+      come(own, entries, entry, created ? Kind.CREATED : Kind.LINKED, who);
     }
     changed.forEach(one -> pen(one.inode().namespace()).changed(own, one.kind(), one.inode(), who));
   }
 
-  /// Whether no name led to it: for who follows names it was not there.
+  /// Whether no name led to it, as in the trash: for who follows names it was not there.
   private static boolean nameless(StateReader before, Dentry entry) {
     return before
         .get(Inode.key(entry.namespace(), entry.child()))

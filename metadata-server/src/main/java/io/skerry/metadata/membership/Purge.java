@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Detached;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.HoldBook;
+import io.skerry.metadata.raft.ReadCounts;
 import io.skerry.metadata.raft.View;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
@@ -25,7 +26,7 @@ final class Purge {
   /// A step of so many rows keeps the commit loop busy for some milliseconds.
   private static final int ROWS = 500;
 
-  /// The same while clients have commands executed.
+  /// The same while clients change or read.
   private static final int ROWS_BESIDE = 100;
 
   /// Then there is so much time between two steps for each that a step takes.
@@ -50,7 +51,7 @@ final class Purge {
 
   /// Purges until nothing is left, or for long enough.
   void run() throws InterruptedException, ExecutionException, TimeoutException {
-    company.begin(replica.meter().commands());
+    company.begin(calls());
     long started = System.nanoTime();
     search.begin(started);
     while (System.nanoTime() - started < RUN_NANOS) {
@@ -62,7 +63,7 @@ final class Purge {
       long began = System.nanoTime();
       ServiceCommands.submit(replica, new PurgeStep(nowNanos(), rows, start.get()));
       long taken = System.nanoTime() - began;
-      company.step(replica.meter().commands());
+      company.step(calls());
       if (company.present()) {
         TimeUnit.NANOSECONDS.sleep(PAUSE * taken);
       }
@@ -83,27 +84,32 @@ final class Purge {
     }
   }
 
+  private long calls() {
+    ReadCounts reads = replica.reads();
+    return replica.meter().commands() + reads.atOnce() + reads.waited() + reads.recent();
+  }
+
   private long nowNanos() {
     Instant now = clock.instant();
     return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
   }
 
-  /// Whether others have commands executed beside the purge: one for every second step at least.
+  /// Whether others are served beside the purge: a call for every second step at least.
   static final class Company {
     private long first;
     private int steps;
     private boolean present;
 
-    /// @param commands that the group has executed so far
-    void begin(long commands) {
-      first = commands;
+    /// @param calls commands and reads that the group has answered so far
+    void begin(long calls) {
+      first = calls;
       steps = 0;
     }
 
     /// One more step is done. It may be counted a moment later.
-    void step(long commands) {
+    void step(long calls) {
       steps++;
-      present = 2 * (commands - first - steps) >= steps;
+      present = 2 * (calls - first - steps) >= steps;
     }
 
     boolean present() {

@@ -26,6 +26,16 @@ final class Database {
   private static final long BLOCK_CACHE_BYTES = 32L << 20;
   private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
+  /// Every flush has rows of all tables, so whatever lies in the first level is written again with
+  /// every four of them. It is kept about as small as those are; below it, where new rows mostly
+  /// meet the ends of their tables, only the files at those ends are.
+  private static final long FIRST_LEVEL_BYTES = 16L << 20;
+
+  private static final long FILE_BYTES = 4L << 20;
+
+  /// Files of deeper levels are larger, so that a large state has not too many.
+  private static final int FILE_GROWTH = 4;
+
   /// Contents of small files are written once, beside the rows that compaction writes again and
   /// again.
   private static final int BLOB_BYTES_MIN = 1 << 10;
@@ -67,6 +77,9 @@ final class Database {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxWriteBufferNumber(2)
+            .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES)
+            .setTargetFileSizeBase(FILE_BYTES)
+            .setTargetFileSizeMultiplier(FILE_GROWTH)
             .setEnableBlobFiles(true)
             .setMinBlobSize(BLOB_BYTES_MIN)
             .setEnableBlobGarbageCollection(true)

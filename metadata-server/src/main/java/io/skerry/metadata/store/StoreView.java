@@ -99,7 +99,9 @@ public final class StoreView implements StateReader, AutoCloseable {
       iterator.seek(Keys.of(range.table(), range.from()));
       while (rows.size() < limit && iterator.isValid()) {
         rows.add((R) RowCodec.decodeStored(range.table(), iterator.value()));
-        iterator.next();
+        if (rows.size() < limit) {
+          iterator.next(); // walks over everything that was deleted behind the row
+        }
       }
       iterator.status();
     } catch (RocksDBException e) {
