@@ -8,12 +8,13 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.util.Utils;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import java.nio.file.Path;
 
 /// How JRaft is set up: what is synced, and how much memory and how many threads a group may take.
-final class NodeTuning {
+public final class NodeTuning {
   static final String LOG = "log";
   static final String VOTE = "vote";
   static final String SNAPSHOT = "snapshot";
@@ -36,6 +37,18 @@ final class NodeTuning {
   private static final int FILE_BLOCK_BYTES = 1 << 20;
 
   private NodeTuning() {}
+
+  /// Sets what JRaft reads once for the process; before anything else of it is used.
+  ///
+  /// It reads each block of a snapshot into a buffer that it copies to make it a kibibyte larger,
+  /// again and again: half a gibibyte for each block. The step must not be larger than a block, or
+  /// more is sent than was asked for.
+  public static void prepareProcess() {
+    System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
+    if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
+      throw new IllegalStateException("JRaft was used before it was set up");
+    }
+  }
 
   static NodeOptions options(
       GroupSettings settings, TransportOptions options, GroupStateMachine machine) {

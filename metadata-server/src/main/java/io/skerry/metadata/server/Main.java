@@ -2,6 +2,7 @@ package io.skerry.metadata.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.metadata.raft.NodeTuning;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class Main {
 
   /// Runs the program.
   public static void main(String[] args) {
+    NodeTuning.prepareProcess();
     System.exit(run(args));
   }
 
