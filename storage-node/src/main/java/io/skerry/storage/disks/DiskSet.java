@@ -114,7 +114,7 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
     return disks.stream().mapToLong(disk -> disk.data().newest()).max().orElseThrow();
   }
 
-  /// On every disk, so that any of them may be lost. One is enough for now: the others are tried
+  /// On every disk, so that any of them may be lost. One that takes it will do; others are tried
   /// again with the next call.
   @Override
   public void raise(long newest) throws IOException {
