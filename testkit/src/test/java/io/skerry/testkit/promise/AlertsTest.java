@@ -1,13 +1,16 @@
 package io.skerry.testkit.promise;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Test;
 @LentCluster
 class AlertsTest {
   private static final Path ALERTS = Path.of("../deploy/src/dist/prometheus/skerry-alerts.yml");
+  private static final List<String> STATES = List.of("ok", "degraded", "failed");
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Pattern FIGURE = Pattern.compile("\\bskerry_[a-z_]+");
 
   @Test
@@ -39,6 +44,21 @@ class AlertsTest {
                 name -> !shown.contains("\n" + name + '{') && !shown.contains("\n" + name + ' '))
             .toList();
     assertEquals(List.of(), missing);
-    assertTrue(shown.contains("\nskerry_health_status 0.0"), "a healthy cluster");
+  }
+
+  /// Who had the cluster before may have left copies to be made.
+  @Test
+  void theFigureOfHealthIsWhatHealthSays(LocalCluster cluster) {
+    try (Skerry admin = cluster.connect("admin")) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () -> {
+                int status = STATES.indexOf(admin.cluster().health().status());
+                String shown = StatusPages.text(cluster, cluster.awaitLeader(0));
+                assertTrue(
+                    shown.contains("\nskerry_health_status " + status + ".0"), "not " + status);
+              });
+    }
   }
 }
