@@ -45,6 +45,7 @@ import io.skerry.cli.admin.TokenCommand;
 import io.skerry.cli.admin.TokenCreate;
 import io.skerry.cli.admin.TokenList;
 import io.skerry.cli.admin.TokenRevoke;
+import io.skerry.cli.admin.UpgradeCommand;
 import io.skerry.cli.admin.UserActFor;
 import io.skerry.cli.admin.UserCommand;
 import io.skerry.cli.admin.UserCreate;
@@ -219,6 +220,7 @@ final class CommandTable {
     one("health", HealthCommand::new);
     one("explain", ExplainCommand::new);
     one("fsck", FsckCommand::new);
+    one("upgrade", UpgradeCommand::new);
     commands.put(
         "namespace",
         handed ->

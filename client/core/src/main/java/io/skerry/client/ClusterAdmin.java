@@ -118,7 +118,8 @@ public final class ClusterAdmin {
 
   /// Gives a role in a namespace instead of the one before; its owners may, too. Of the roles that
   /// fit somebody the highest counts, and at first everybody is a writer. What is taken away is
-  /// gone everywhere within a minute, for files that are open, too.
+  /// gone everywhere within a minute, for files that are open, too; locks stay until their session
+  /// ends.
   ///
   /// @param grantee `everybody`, `user:NAME` or `group:NAME`
   public NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
@@ -257,5 +258,16 @@ public final class ClusterAdmin {
   /// Whom the cluster takes the caller for.
   public UserAccount whoAmI() throws SkerryException {
     return calls.whoAmI();
+  }
+
+  /// The format levels of the cluster and its servers.
+  public UpgradeStatus upgrade() throws SkerryException {
+    return calls.upgrade();
+  }
+
+  /// Raises the cluster to the newest format level, for good: older versions start no more. Refused
+  /// with `NOT_PERMITTED` unless every server answers and supports it.
+  public UpgradeStatus finalizeUpgrade() throws SkerryException {
+    return calls.finalizeUpgrade();
   }
 }

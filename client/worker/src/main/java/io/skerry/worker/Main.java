@@ -1,5 +1,6 @@
 package io.skerry.worker;
 
+import io.skerry.proto.types.FormatLevel;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -28,8 +29,9 @@ public final class Main {
         (thread, failure) ->
             log.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
     try {
+      log.atInfo().addKeyValue("formatLevel", FormatLevel.supported()).log("starting");
       run(WorkerConfig.read(Path.of(arguments[1])));
-    } catch (StartRefusedException e) {
+    } catch (StartRefusedException | IllegalArgumentException e) {
       say("skerry worker: " + String.valueOf(e.getMessage()).replace('\n', ' '));
       Runtime.getRuntime().halt(1);
     }

@@ -10,6 +10,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.proto.types.SiteCopies;
 
@@ -50,6 +51,9 @@ public record CreateNamespace(
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
     Namespace.Policy complete = complete();
+    if (!complete.sites().anywhere()) {
+      FormatLevels.require(state, FormatLevel.SECOND, "A namespace with sites");
+    }
     SiteRules.requireNodes(state, complete.sites());
     SiteRules.requireKept(complete);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);

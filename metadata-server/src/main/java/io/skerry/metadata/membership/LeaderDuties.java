@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Bootstrap;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// leads.
 public final class LeaderDuties {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
-  private static final int FORMAT_LEVEL = 1;
+
   private static final Duration HALF_SECOND = Duration.ofMillis(500);
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
@@ -155,7 +156,7 @@ public final class LeaderDuties {
         new Bootstrap(
             material.cluster(),
             material.incarnation(),
-            FORMAT_LEVEL,
+            FormatLevel.supported(),
             material.dataGroups(),
             material.secrets(),
             material.admin()));

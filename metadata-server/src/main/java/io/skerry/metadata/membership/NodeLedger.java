@@ -3,12 +3,14 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
+import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -37,15 +39,17 @@ public final class NodeLedger {
   /// @param certificateLeft how long its certificate is valid still; empty: not told
   /// @param keys master keys that a metadata server has
   /// @param damage what is wrong with its rows, or disks that it has lost; empty if nothing
+  /// @param formatLevel the highest that it supports
   public record Report(
       Node.Space space,
       long skewMillis,
       Optional<Duration> certificateLeft,
       KeysHeld keys,
-      String damage) {
+      String damage,
+      int formatLevel) {
     /// Of a server that has none.
     public Report(Node.Space space, long skewMillis, Optional<Duration> certificateLeft) {
-      this(space, skewMillis, certificateLeft, KeysHeld.UNKNOWN, "");
+      this(space, skewMillis, certificateLeft, KeysHeld.UNKNOWN, "", FormatLevel.FIRST);
     }
   }
 
@@ -159,6 +163,19 @@ public final class NodeLedger {
   /// What it said with its last heartbeat, if there was one.
   Optional<Report> report(int node) {
     return Optional.ofNullable(heard.get(node)).map(Heard::report);
+  }
+
+  /// The format level that each server supports, by `ROLE/NAME`; 0 for one that does not answer,
+  /// since nobody knows as which version it comes back.
+  public Map<String, Integer> formatLevels(List<Node> nodes) {
+    Map<String, Integer> levels = new TreeMap<>();
+    voters().forEach(it -> levels.put(it.peer().principal(), formatLevel(it.up(), it.report())));
+    nodes.forEach(it -> levels.put(it.principal(), formatLevel(it.up(), report(it.id()))));
+    return levels;
+  }
+
+  private static int formatLevel(boolean up, Optional<Report> report) {
+    return up ? report.map(Report::formatLevel).orElse(0) : 0;
   }
 
   /// Whether no node has arrived for this long.

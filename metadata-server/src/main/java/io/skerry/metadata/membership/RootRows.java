@@ -18,6 +18,7 @@ import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,6 +92,11 @@ public final class RootRows {
   /// Empty until the first leader has bootstrapped the cluster.
   public Optional<ClusterIdentity> cluster() {
     return cluster;
+  }
+
+  /// What every server must support.
+  public int formatLevel() {
+    return cluster.map(ClusterIdentity::formatLevel).orElse(FormatLevel.FIRST);
   }
 
   public long mapVersion() {

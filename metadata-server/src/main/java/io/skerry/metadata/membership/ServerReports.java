@@ -3,6 +3,7 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,12 @@ public final class ServerReports {
       clock.leads();
       NodeLedger.Report report =
           new NodeLedger.Report(
-              root.disk(), 0, Optional.of(self.certificateLeft()), self.keys(), self.damage());
+              root.disk(),
+              0,
+              Optional.of(self.certificateLeft()),
+              self.keys(),
+              self.damage(),
+              FormatLevel.supported());
       ledger.voterReported(self.name(), report);
       fitness.step(groups.all(), LeaderFitness.unfit(ledger.voters()));
       if (self.certificateDue()) {

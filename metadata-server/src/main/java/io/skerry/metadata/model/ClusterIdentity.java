@@ -3,6 +3,7 @@ package io.skerry.metadata.model;
 /// What the cluster is: its id and incarnation, and how many data groups it has. One row in group
 /// 0.
 ///
+/// @param formatLevel what every server must support
 /// @param older what becomes of chunks of older incarnations that no row knows
 public record ClusterIdentity(
     String cluster, long incarnation, int formatLevel, int dataGroups, Older older) implements Row {
@@ -44,6 +45,10 @@ public record ClusterIdentity(
 
   public ClusterIdentity with(Older changed) {
     return new ClusterIdentity(cluster, incarnation, formatLevel, dataGroups, changed);
+  }
+
+  public ClusterIdentity withFormatLevel(int raised) {
+    return new ClusterIdentity(cluster, incarnation, raised, dataGroups, older);
   }
 
   public static RowKey<ClusterIdentity> only() {

@@ -134,4 +134,9 @@ public record Node(
   public boolean takesData() {
     return role == Role.STORAGE && duty == Duty.SERVING;
   }
+
+  /// As its certificate names it.
+  public String principal() {
+    return role.word() + '/' + name;
+  }
 }

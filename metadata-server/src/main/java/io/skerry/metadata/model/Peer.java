@@ -1,5 +1,6 @@
 package io.skerry.metadata.model;
 
+import io.skerry.proto.types.Role;
 import java.nio.charset.StandardCharsets;
 
 /// A metadata server: what the cluster wants of it, which the leader of every group brings its
@@ -79,5 +80,10 @@ public record Peer(String name, Node.Place place, String address, String joinAdd
   /// Whether it is part of the cluster still.
   public boolean present() {
     return state != State.REMOVED;
+  }
+
+  /// As its certificate names it.
+  public String principal() {
+    return Role.METADATA.word() + '/' + name;
   }
 }

@@ -9,7 +9,9 @@ import io.grpc.Status;
 import io.skerry.proto.security.Behalf;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
+import io.skerry.proto.types.Role;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,21 @@ public final class Audit implements ServerInterceptor {
         .addKeyValue("from", from)
         .addKeyValue("result", result)
         .log("audit");
+  }
+
+  /// Makes a change of the cluster for the caller, and writes what came of it.
+  static <R> R change(String what, Supplier<R> body) {
+    PeerIdentity identity = Access.identity();
+    try {
+      R reply = body.get();
+      record(identity.principal(), what, Origin.address(), "done");
+      return reply;
+    } catch (Failure e) {
+      if (!e.code().retryable() && identity.role() == Role.ADMIN) {
+        record(identity.principal(), what, Origin.address(), e.code() + ": " + e.getMessage());
+      }
+      throw e;
+    }
   }
 
   @Override

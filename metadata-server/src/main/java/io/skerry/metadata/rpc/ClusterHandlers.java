@@ -25,6 +25,8 @@ import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.DescribeClusterRequest;
+import io.skerry.proto.rpc.DescribeUpgradeRequest;
+import io.skerry.proto.rpc.FinalizeUpgradeRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.GroupReply;
 import io.skerry.proto.rpc.HealthReply;
@@ -53,6 +55,7 @@ import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
+import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
@@ -60,7 +63,6 @@ import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.Role;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -73,6 +75,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private final Sight sight;
   private final NodeCalls nodes;
   private final JobCalls jobs;
+  private final UpgradeCalls upgrades;
   private final NamespaceAdministration namespaces;
 
   /// What the leader of group 0 sees of the cluster.
@@ -87,6 +90,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
     this.tokens = new Tokens(access, mutations, keys, sight.voters());
     this.nodes = new NodeCalls(access, mutations, sight.ledger());
     this.jobs = new JobCalls(access, mutations);
+    this.upgrades = new UpgradeCalls(access, mutations, sight.ledger());
     this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
   }
 
@@ -102,25 +106,13 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
 
   @Override
   public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-    Answers.send(
-        observer,
-        "Health",
-        () -> {
-          rows();
-          return ClusterReplies.health(sight.health().report());
-        });
+    tell(observer, "Health", rows -> ClusterReplies.health(sight.health().report()));
   }
 
   @Override
   public void listNamespaces(
       ListNamespacesRequest request, StreamObserver<ListNamespacesReply> observer) {
-    Answers.send(
-        observer,
-        "ListNamespaces",
-        () -> {
-          rows();
-          return namespaces.list();
-        });
+    tell(observer, "ListNamespaces", rows -> namespaces.list());
   }
 
   @Override
@@ -174,6 +166,10 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
             ListServersReply.newBuilder()
                 .setServers(ClusterReplies.servers(sight.voters().peers()))
                 .build());
+  }
+
+  private <R> void tell(StreamObserver<R> observer, String call, Function<RootRows, R> answer) {
+    Answers.send(observer, call, () -> answer.apply(rows()));
   }
 
   /// The rows of group 0 as of now, for a caller who is known.
@@ -347,19 +343,25 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
 
   @Override
   public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
-    Answers.send(
-        observer,
-        "ListJobs",
-        () -> {
-          rows();
-          return jobs.list();
-        });
+    tell(observer, "ListJobs", rows -> jobs.list());
   }
 
   @Override
   public void pauseJob(PauseJobRequest request, StreamObserver<ListJobsReply> observer) {
     String what = request.getJob() + ' ' + request.getMillis();
     change(observer, "PauseJob", what, () -> jobs.pause(request));
+  }
+
+  @Override
+  public void describeUpgrade(
+      DescribeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
+    tell(observer, "DescribeUpgrade", rows -> upgrades.describe());
+  }
+
+  @Override
+  public void finalizeUpgrade(
+      FinalizeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
+    change(observer, "FinalizeUpgrade", "cluster", () -> upgrades.raise(request));
   }
 
   private static UserGroupInfo group(UserGroup group) {
@@ -375,21 +377,6 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   /// Makes a change of the cluster and writes who asked for it and what came of it.
   private static <R> void change(
       StreamObserver<R> observer, String call, String what, Supplier<R> body) {
-    Answers.send(observer, call, () -> audited(call + ' ' + what, body));
-  }
-
-  private static <R> R audited(String what, Supplier<R> body) {
-    PeerIdentity identity = Access.identity();
-    try {
-      R reply = body.get();
-      Audit.record(identity.principal(), what, Origin.address(), "done");
-      return reply;
-    } catch (Failure e) {
-      if (!e.code().retryable() && identity.role() == Role.ADMIN) {
-        Audit.record(
-            identity.principal(), what, Origin.address(), e.code() + ": " + e.getMessage());
-      }
-      throw e;
-    }
+    Answers.send(observer, call, () -> Audit.change(call + ' ' + what, body));
   }
 }

@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -101,6 +102,7 @@ public final class LeaderLine implements ServerReports.Line {
 
   private HeartbeatRequest request(ServerReports.Report report) {
     return HeartbeatRequest.newBuilder()
+        .setFormatLevel(FormatLevel.supported())
         .setCluster(self.cluster())
         .setName(self.node())
         .setRole(Role.METADATA.word())

@@ -27,6 +27,7 @@ import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,7 +115,8 @@ public final class MembershipHandlers
                       request.getMasterKeysList(),
                       request.getMasterVersion(),
                       request.getKeyProblem()),
-                  metadata ? request.getDamage() : lostDisks(request));
+                  metadata ? request.getDamage() : lostDisks(request),
+                  formatLevel(request));
           if (metadata) {
             return certificates.with(root, request, identity, peers.reply(request, report));
           }
@@ -147,6 +149,16 @@ public final class MembershipHandlers
               .formatted(identity.principal(), request.getRole(), request.getName()));
     }
     access.refuseGone(identity);
+  }
+
+  /// What a server supports, if that is enough.
+  private int formatLevel(HeartbeatRequest request) {
+    int supported = Math.max(FormatLevel.FIRST, request.getFormatLevel());
+    int needed = access.rows().formatLevel();
+    if (supported < needed) {
+      throw new Failure(ErrorCode.ROLE_REFUSED, FormatLevel.refusal(needed, supported));
+    }
+    return supported;
   }
 
   /// As one line of bounded length, whatever a node sends.
@@ -244,7 +256,7 @@ public final class MembershipHandlers
               other ->
                   reply.addRevoked(
                       Revocation.newBuilder()
-                          .setName(other.role().word() + '/' + other.name())
+                          .setName(other.principal())
                           .setAtMillis(other.revokedAtMillis())));
       access.rows().revokedTokens().stream()
           .filter(token -> recent(token.atMillis()))

@@ -143,6 +143,7 @@ public final class MetadataServer implements AutoCloseable {
     Groups groups = replicas.start(this::keep);
     Watch watch = watch(groups);
     KeyCheck.refuseWrongMasterKey(watch.directory(), material, keys);
+    FormatCheck.follow(groups.root(), watch.directory(), told);
     gate.know(watch.peers());
     Adoption adoption = new Adoption();
     Map<Integer, SessionLeases> leases = leases(groups);

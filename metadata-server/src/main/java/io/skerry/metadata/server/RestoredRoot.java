@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyWrap;
+import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Row;
@@ -36,8 +37,9 @@ final class RestoredRoot {
   }
 
   /// Looks at a row of the backup.
-  void see(Row row) {
+  void see(Row row) throws Refusal {
     switch (row) {
+      case ClusterIdentity cluster -> FormatCheck.require(cluster.formatLevel());
       case Secret secret -> newest.put(secret.kind(), secret); // versions come in their order
       case Peer peer -> {
         if (!peer.present()) {

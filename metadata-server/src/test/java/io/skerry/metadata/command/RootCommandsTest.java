@@ -22,6 +22,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class RootCommandsTest {
 
   private static Bootstrap bootstrap(String cluster) {
     List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
-    return new Bootstrap(cluster, 7, 1, 2, secrets, "admin");
+    return new Bootstrap(cluster, 7, FormatLevel.NEWEST, 2, secrets, "admin");
   }
 
   private Outcome run(Command command) {

@@ -21,6 +21,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
@@ -76,7 +77,7 @@ public final class Scene {
     return new AdoptRoot(
         5,
         1,
-        new ClusterIdentity("test", INCARNATION, 1, 1),
+        new ClusterIdentity("test", INCARNATION, FormatLevel.NEWEST, 1),
         epoch,
         nodes,
         List.of(

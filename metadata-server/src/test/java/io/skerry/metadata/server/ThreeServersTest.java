@@ -40,6 +40,7 @@ import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -269,6 +270,7 @@ final class ThreeServersTest {
     MutualTls node = servers.join(token("storage", "s1"));
     HeartbeatRequest beat =
         HeartbeatRequest.newBuilder()
+            .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(servers.cluster())
             .setName("s1")
             .setRole("storage")

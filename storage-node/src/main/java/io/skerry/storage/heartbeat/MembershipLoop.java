@@ -8,6 +8,7 @@ import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.IncarnationMemory;
@@ -149,6 +150,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
 
   private HeartbeatRequest request(DiskReport now, boolean stopping) {
     return HeartbeatRequest.newBuilder()
+        .setFormatLevel(FormatLevel.supported())
         .setCluster(profile.cluster())
         .setName(profile.name())
         .setRole(Role.STORAGE.word())

@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -36,8 +37,9 @@ public final class Main {
         (thread, failure) ->
             log.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
     try {
+      log.atInfo().addKeyValue("formatLevel", FormatLevel.supported()).log("starting");
       run(StorageConfig.read(Path.of(arguments[1])));
-    } catch (StartRefusedException e) {
+    } catch (StartRefusedException | IllegalArgumentException e) {
       say("skerry storage: " + String.valueOf(e.getMessage()).replace('\n', ' '));
       Runtime.getRuntime().halt(1);
     }

@@ -32,6 +32,7 @@ import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -91,7 +92,8 @@ class P5PermissionTest {
             ServerNames.ofRole(Role.METADATA));
     try {
       assertEquals(ErrorCode.ROLE_REFUSED, refusal(() -> callRaft(channel)));
-      HeartbeatRequest forged = HeartbeatRequest.newBuilder().setName("s1").build();
+      HeartbeatRequest forged =
+          HeartbeatRequest.newBuilder().setFormatLevel(FormatLevel.NEWEST).setName("s1").build();
       assertEquals(
           ErrorCode.ROLE_REFUSED,
           refusal(

@@ -32,6 +32,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -259,6 +260,7 @@ class P5StolenNodeTest {
     ClusterDescription.Node node = node(name);
     HeartbeatRequest request =
         HeartbeatRequest.newBuilder()
+            .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(cluster.config("admin", "a").cluster())
             .setName(name)
             .setRole(Role.STORAGE.word())

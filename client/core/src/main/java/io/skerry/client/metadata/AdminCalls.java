@@ -8,6 +8,7 @@ import io.skerry.client.HealthReport;
 import io.skerry.client.IdRange;
 import io.skerry.client.NewAccessToken;
 import io.skerry.client.SkerryException;
+import io.skerry.client.UpgradeStatus;
 import io.skerry.client.UserAccount;
 import io.skerry.client.UserGroup;
 import io.skerry.proto.rpc.AccessTokenServiceGrpc;
@@ -18,6 +19,8 @@ import io.skerry.proto.rpc.CreateGroupRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
 import io.skerry.proto.rpc.DescribeClusterRequest;
+import io.skerry.proto.rpc.DescribeUpgradeRequest;
+import io.skerry.proto.rpc.FinalizeUpgradeRequest;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.ListGroupsRequest;
@@ -257,5 +260,19 @@ public final class AdminCalls {
         calls
             .queryCluster(ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
             .getUser());
+  }
+
+  public UpgradeStatus upgrade() throws SkerryException {
+    return ClusterTranslation.upgrade(
+        calls.queryCluster(
+            ClusterServiceGrpc.getDescribeUpgradeMethod(),
+            DescribeUpgradeRequest.getDefaultInstance()));
+  }
+
+  public UpgradeStatus finalizeUpgrade() throws SkerryException {
+    return ClusterTranslation.upgrade(
+        calls.administer(
+            ClusterServiceGrpc.getFinalizeUpgradeMethod(),
+            id -> FinalizeUpgradeRequest.newBuilder().setId(id).build()));
   }
 }

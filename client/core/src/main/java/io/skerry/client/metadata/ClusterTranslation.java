@@ -9,6 +9,7 @@ import io.skerry.client.HealthReport;
 import io.skerry.client.HealthReport.Problem;
 import io.skerry.client.IdRange;
 import io.skerry.client.NamespaceStatus;
+import io.skerry.client.UpgradeStatus;
 import io.skerry.client.UserAccount;
 import io.skerry.proto.rpc.AccessTokenInfo;
 import io.skerry.proto.rpc.CodingInfo;
@@ -18,6 +19,7 @@ import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.RoleGrant;
+import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
@@ -151,5 +153,9 @@ final class ClusterTranslation {
         Instant.ofEpochMilli(token.getCreatedAtMillis()),
         Instant.ofEpochMilli(token.getExpiresAtMillis()),
         new TokenScope(token.getReadOnly(), token.getNamespace()));
+  }
+
+  static UpgradeStatus upgrade(UpgradeReply reply) {
+    return new UpgradeStatus(reply.getFormatLevel(), reply.getSupportedMap());
   }
 }

@@ -9,6 +9,7 @@ import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -172,6 +173,7 @@ public final class MembershipLoop implements AutoCloseable {
 
   private HeartbeatRequest request(boolean stop) {
     return HeartbeatRequest.newBuilder()
+        .setFormatLevel(FormatLevel.supported())
         .setCluster(profile.cluster())
         .setName(profile.name())
         .setRole(Role.WORKER.word())

@@ -1,0 +1,40 @@
+package io.skerry.proto.types;
+
+/// What all servers of a cluster must understand. A version reads and writes every level up to its
+/// newest; what belongs to a level is used only once the cluster has been raised to it (ADR 0073).
+public final class FormatLevel {
+  /// Of versions that name none.
+  public static final int FIRST = 1;
+
+  /// Roles and sites of namespaces, metadata groups that are made later or have voters of their
+  /// own.
+  public static final int SECOND = 2;
+
+  /// The highest that this version has.
+  public static final int NEWEST = SECOND;
+
+  private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
+
+  private FormatLevel() {}
+
+  /// The highest that this process admits to: less than [#NEWEST] if its environment says so, to
+  /// found a cluster that older versions can join or to rehearse an upgrade.
+  ///
+  /// @throws IllegalArgumentException if the variable names no level of this version
+  public static int supported() {
+    String wanted = System.getenv(VARIABLE);
+    for (int level = NEWEST; level >= FIRST; level--) {
+      if (wanted == null || wanted.equals(Integer.toString(level))) {
+        return level;
+      }
+    }
+    throw new IllegalArgumentException(
+        VARIABLE + " is \"" + wanted + "\"; this version has levels " + FIRST + " to " + NEWEST);
+  }
+
+  /// Why a server that supports so little has no part in a cluster of this level, in one line.
+  public static String refusal(int ofCluster, int supported) {
+    return "the cluster has format level %d and this server supports %d: install a newer version"
+        .formatted(ofCluster, supported);
+  }
+}

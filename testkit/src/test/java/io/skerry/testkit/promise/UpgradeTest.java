@@ -1,0 +1,76 @@
+package io.skerry.testkit.promise;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.UpgradeStatus;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.fault.CliRun;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Servers of two format levels work together; what the newer one brings waits for the last of
+/// them, and then the older one is kept out.
+class UpgradeTest {
+  private static final Map<String, String> OLDER = Map.of("SKERRY_FORMAT_LEVEL", "1");
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  @TempDir Path directory;
+
+  @Test
+  void theLevelRisesWithTheLastServerAndNeverFalls() throws Exception {
+    ClusterSpec spec = new ClusterSpec(1, 1, 1, "256m");
+    try (LocalCluster cluster =
+            LocalCluster.start(spec, directory.resolve("cluster"), it -> it.environment(OLDER));
+        Skerry admin = cluster.connect("admin")) {
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+      List<String> grant = List.of("namespace", "grant", "demo", "everybody", "reader");
+      List<String> raise = List.of("upgrade", "--finalize");
+
+      upgrade(cluster, "m1");
+      awaitLevels(admin, 1);
+      assertRefused(cli.run(grant), "needs format level 2");
+      assertRefused(cli.run(raise), "remove storage/s1");
+
+      upgrade(cluster, "s1");
+      awaitLevels(admin, FormatLevel.NEWEST);
+      assertRefused(cli.run(grant), "needs format level 2");
+      assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
+      assertEquals(0, cli.run(raise).exitCode());
+      assertEquals(0, cli.run(grant).exitCode());
+
+      for (String name : List.of("s1", "m1")) {
+        cluster.kill(name);
+        cluster.server(name).environment(OLDER);
+        ServerProcess.Ended ended = cluster.server(name).startRefused();
+        assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
+      }
+    }
+  }
+
+  private static void upgrade(LocalCluster cluster, String name) {
+    cluster.stop(name);
+    cluster.server(name).environment(Map.of());
+    cluster.restart(name);
+  }
+
+  private static void awaitLevels(Skerry admin, int ofStorage) {
+    UpgradeStatus expected =
+        new UpgradeStatus(1, Map.of("metadata/m1", FormatLevel.NEWEST, "storage/s1", ofStorage));
+    await().atMost(PATIENCE).ignoreExceptions().until(admin.cluster()::upgrade, expected::equals);
+  }
+
+  private static void assertRefused(CliRun.Result result, String words) {
+    assertEquals(1, result.exitCode(), result::toString);
+    assertTrue(result.err().contains(words), result::err);
+  }
+}
