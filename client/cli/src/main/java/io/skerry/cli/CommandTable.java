@@ -32,6 +32,7 @@ import io.skerry.cli.admin.NamespaceList;
 import io.skerry.cli.admin.NamespaceQuota;
 import io.skerry.cli.admin.NamespaceShow;
 import io.skerry.cli.admin.NamespaceTrash;
+import io.skerry.cli.admin.NamespaceVoters;
 import io.skerry.cli.admin.NodeCommand;
 import io.skerry.cli.admin.NodeDrain;
 import io.skerry.cli.admin.NodeLearner;
@@ -231,6 +232,7 @@ final class CommandTable {
                 .addSubcommand("grant", new NamespaceGrant(handed))
                 .addSubcommand("quota", new NamespaceQuota(handed))
                 .addSubcommand("home", new NamespaceHome(handed))
+                .addSubcommand("voters", new NamespaceVoters(handed))
                 .addSubcommand("inline", new NamespaceInline(handed))
                 .addSubcommand("coding", new NamespaceCoding(handed))
                 .addSubcommand("compression", new NamespaceCompression(handed))

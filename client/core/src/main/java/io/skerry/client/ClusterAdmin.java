@@ -68,6 +68,14 @@ public final class ClusterAdmin {
     return calls.policies().setHomeSite(namespace, site);
   }
 
+  /// Says which metadata servers vote in the group of a namespace, and so of all that share it; the
+  /// others follow as learners. Returns at once; [#describe] shows how far it is.
+  ///
+  /// @param voters names of 3 to 9 that are up; none: those that vote in the cluster
+  public NamespaceStatus setVoters(String namespace, List<String> voters) throws SkerryException {
+    return calls.policies().setVoters(namespace, voters);
+  }
+
   /// Says which files the metadata service keeps itself from now on. What is there stays where it
   /// is, and can be read whatever is said here.
   ///

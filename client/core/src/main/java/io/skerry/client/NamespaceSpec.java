@@ -4,6 +4,7 @@ import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.SiteCopies;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /// A namespace to be created; 0 and empty stand for the cluster's defaults.
 ///
@@ -13,6 +14,7 @@ import java.util.OptionalInt;
 /// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
 /// @param compression of what is written
 /// @param sites where the copies lie, for ever
+/// @param ownGroup whether a metadata group is made for it alone
 public record NamespaceSpec(
     String name,
     String owner,
@@ -24,133 +26,105 @@ public record NamespaceSpec(
     int chunkBytes,
     OptionalInt inlineBytes,
     Optional<Compression> compression,
-    SiteCopies sites) {
+    SiteCopies sites,
+    boolean ownGroup) {
 
   public static NamespaceSpec of(String name) {
     return new NamespaceSpec(
-        name, "", "", 0, 0, 0, 0, 0, OptionalInt.empty(), Optional.empty(), SiteCopies.ANYWHERE);
+        name,
+        "",
+        "",
+        0,
+        0,
+        0,
+        0,
+        0,
+        OptionalInt.empty(),
+        Optional.empty(),
+        SiteCopies.ANYWHERE,
+        false);
   }
 
   public NamespaceSpec withOwner(String value) {
-    return new NamespaceSpec(
-        name,
-        value,
-        group,
-        mode,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        compression,
-        sites);
+    return with(it -> it.owner = value);
   }
 
   public NamespaceSpec withGroup(String value) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        value,
-        mode,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        compression,
-        sites);
+    return with(it -> it.group = value);
   }
 
   public NamespaceSpec withMode(int value) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        value,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        compression,
-        sites);
+    return with(it -> it.mode = value);
   }
 
   public NamespaceSpec withCopies(int wanted, int toWaitFor) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        mode,
-        wanted,
-        toWaitFor,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        compression,
-        sites);
+    return with(
+        it -> {
+          it.copies = wanted;
+          it.minCopies = toWaitFor;
+        });
   }
 
   public NamespaceSpec withSizes(int ofBlock, int ofChunk) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        mode,
-        copies,
-        minCopies,
-        ofBlock,
-        ofChunk,
-        inlineBytes,
-        compression,
-        sites);
+    return with(
+        it -> {
+          it.blockBytes = ofBlock;
+          it.chunkBytes = ofChunk;
+        });
   }
 
   /// @param bytes 0: storage nodes take everything
   public NamespaceSpec withInline(int bytes) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        mode,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        OptionalInt.of(bytes),
-        compression,
-        sites);
+    return with(it -> it.inlineBytes = OptionalInt.of(bytes));
   }
 
   public NamespaceSpec withCompression(Compression value) {
-    return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        mode,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        Optional.of(value),
-        sites);
+    return with(it -> it.compression = Optional.of(value));
   }
 
   /// Binds contents to sites: no copy is ever made elsewhere, not in repair either. Says how many
   /// copies there are, too.
   public NamespaceSpec withSites(SiteCopies value) {
+    return with(it -> it.sites = value);
+  }
+
+  /// Whether it gets a Raft group for itself, for ever: other namespaces do not hold its changes
+  /// up, and its leader and voters can stand elsewhere than theirs.
+  public NamespaceSpec withOwnGroup(boolean value) {
+    return with(it -> it.ownGroup = value);
+  }
+
+  private NamespaceSpec with(Consumer<Draft> change) {
+    Draft it = new Draft();
+    change.accept(it);
     return new NamespaceSpec(
-        name,
-        owner,
-        group,
-        mode,
-        copies,
-        minCopies,
-        blockBytes,
-        chunkBytes,
-        inlineBytes,
-        compression,
-        value);
+        it.name,
+        it.owner,
+        it.group,
+        it.mode,
+        it.copies,
+        it.minCopies,
+        it.blockBytes,
+        it.chunkBytes,
+        it.inlineBytes,
+        it.compression,
+        it.sites,
+        it.ownGroup);
+  }
+
+  /// The same values while some are changed.
+  private final class Draft {
+    private String name = name();
+    private String owner = owner();
+    private String group = group();
+    private int mode = mode();
+    private int copies = copies();
+    private int minCopies = minCopies();
+    private int blockBytes = blockBytes();
+    private int chunkBytes = chunkBytes();
+    private OptionalInt inlineBytes = inlineBytes();
+    private Optional<Compression> compression = compression();
+    private SiteCopies sites = sites();
+    private boolean ownGroup = ownGroup();
   }
 }

@@ -29,6 +29,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
@@ -82,6 +83,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
               ? Optional.empty()
               : Optional.of(new Counter(r.kind(), r.scope(), r.last() + gap(r.kind())));
       case MapVersion r -> Optional.of(new MapVersion(r.version() + GAP));
+      // The servers are others.
+      case MetadataGroup r -> Optional.of(MetadataGroup.usual(r.number()));
       case PlacementGroup r -> Optional.of(distrusted(r));
       // It ends by itself, and lets go of what else it has.
       case Session r -> Optional.of(r.withPrincipal(NOBODY));

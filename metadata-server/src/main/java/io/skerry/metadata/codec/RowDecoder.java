@@ -14,6 +14,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
@@ -55,6 +56,7 @@ import io.skerry.proto.stored.LockHoldingRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.stored.MapVersionRow;
 import io.skerry.proto.stored.MasterKeyRow;
+import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
@@ -119,6 +121,7 @@ final class RowDecoder {
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
       case FEED -> FeedRows.batch(FeedRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
+      case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
       case JOB_PAUSE -> JobRows.pause(JobPauseRow.parseFrom(body));
       case FRAGMENTED -> ChunkRows.fragmented(FragmentedRow.parseFrom(body));
       case TRASH -> FeedRows.trashed(TrashRow.parseFrom(body));
@@ -332,5 +335,9 @@ final class RowDecoder {
 
   private static Role role(int number) {
     return Role.ofNumber(number).orElseThrow(() -> new IllegalArgumentException("role " + number));
+  }
+
+  private static Row metadataGroup(MetadataGroupRow r) {
+    return new MetadataGroup(r.getNumber(), r.getFoundersList(), r.getVotersList());
   }
 }

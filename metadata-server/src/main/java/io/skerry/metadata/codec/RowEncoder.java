@@ -32,6 +32,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
@@ -60,6 +61,7 @@ import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.GarbageRow;
 import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.MapVersionRow;
+import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
@@ -114,6 +116,7 @@ final class RowEncoder {
       case Sweep r -> sweep(r);
       case Token r -> TokenRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
+      case MetadataGroup r -> metadataGroup(r);
       case JobPause r -> JobRows.message(r);
       case Trashed r -> FeedRows.message(r);
       case User r -> UserRows.message(r);
@@ -348,5 +351,13 @@ final class RowEncoder {
 
   private static ByteString bytes(byte[] value) {
     return UnsafeByteOperations.unsafeWrap(value);
+  }
+
+  private static MessageLite metadataGroup(MetadataGroup r) {
+    return MetadataGroupRow.newBuilder()
+        .setNumber(r.number())
+        .addAllFounders(r.founders())
+        .addAllVoters(r.voters())
+        .build();
   }
 }

@@ -13,12 +13,14 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.proto.types.SiteCopies;
+import java.util.Optional;
 
 /// Creates a namespace. Outcome: its id. Zero fields of mode and policy take the defaults.
 ///
 /// @param owner name of a user; empty: the caller
 /// @param group name of a user group; empty: the owner's primary group
 /// @param wrappedKey a new namespace key, wrapped by the master key
+/// @param founders of a metadata group for it alone; empty: it shares one
 public record CreateNamespace(
     Caller caller,
     String name,
@@ -26,7 +28,8 @@ public record CreateNamespace(
     String group,
     int mode,
     Namespace.Policy policy,
-    WrappedKey wrappedKey)
+    WrappedKey wrappedKey,
+    Optional<Electorate> founders)
     implements Command {
   private static final int MODE_DEFAULT = 0755;
   private static final int COPIES_DEFAULT = 3;
@@ -57,7 +60,10 @@ public record CreateNamespace(
     SiteRules.requireNodes(state, complete.sites());
     SiteRules.requireKept(complete);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
-    int dataGroup = 1 + (id - 1) % cluster.dataGroups();
+    int dataGroup =
+        founders.isPresent()
+            ? MetadataGroups.found(state, founders.get())
+            : 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MODE_MAX;
     state.put(new Namespace(id, name, uid, gid, bits, dataGroup, complete, wrappedKey.bytes(), 1));
     MapVersions.bump(state);

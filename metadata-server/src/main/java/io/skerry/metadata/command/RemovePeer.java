@@ -25,6 +25,7 @@ public record RemovePeer(Caller caller, String name, boolean lost, Electorate se
           ErrorCode.NOT_PERMITTED,
           "Metadata server %s is down; start it, or say that it is lost: --lost".formatted(name));
     }
+    MetadataGroups.requireUnnamed(state, name);
     if (known.votes()) {
       seen.requireWithout(state, name);
     }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -14,9 +15,10 @@ public record SetHome(Caller caller, String name, String site) implements Comman
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
+    Namespace namespace = Namespaces.named(state, name);
     List<String> sites =
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()
-            .filter(Peer::votes)
+            .filter(MetadataGroups.of(state, namespace)::votes)
             .map(peer -> peer.place().site())
             .distinct()
             .toList();
@@ -28,6 +30,6 @@ public record SetHome(Caller caller, String name, String site) implements Comman
               + ", but at "
               + String.join(", ", sites));
     }
-    return Namespaces.change(state, Namespaces.named(state, name).withHomeSite(site));
+    return Namespaces.change(state, namespace.withHomeSite(site));
   }
 }

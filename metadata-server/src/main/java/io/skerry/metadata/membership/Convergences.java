@@ -1,36 +1,26 @@
 package io.skerry.metadata.membership;
 
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The {@link Convergence} of each data group of this server.
 public final class Convergences implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(500);
 
-  private final List<Convergence> groups;
+  private final Map<Integer, Convergence> groups = new ConcurrentHashMap<>();
 
-  public Convergences(Groups groups, InstantSource clock) {
-    this.groups = groups.data().stream().map(replica -> new Convergence(replica, clock)).toList();
+  public Convergences(Groups replicas, InstantSource clock) {
+    replicas.prepareData(replica -> groups.put(replica.group(), new Convergence(replica, clock)));
   }
 
   /// Group 0 has no chunks.
   public Optional<Convergence> group(int number) {
-    return groups.stream().filter(one -> one.group() == number).findFirst();
-  }
-
-  public List<Convergence> all() {
-    return groups;
-  }
-
-  public void start(Housekeeping housekeeping) {
-    groups.forEach(
-        one -> housekeeping.every(PAUSE, "convergence of group " + one.group(), one::step));
+    return Optional.ofNullable(groups.get(number));
   }
 
   @Override
   public void close() {
-    groups.forEach(Convergence::close);
+    groups.values().forEach(Convergence::close);
   }
 }

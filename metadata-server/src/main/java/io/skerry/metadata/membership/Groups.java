@@ -1,28 +1,114 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.raft.GroupReplica;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
-/// This server's replicas: group 0 and the data groups.
-public record Groups(GroupReplica root, List<GroupReplica> data) {
-  public Groups {
-    data = List.copyOf(data);
+/// This server's replicas: group 0 and the data groups, of which more may come and none goes.
+public final class Groups implements AutoCloseable {
+  private static final Duration OPENING = Duration.ofSeconds(10);
+
+  private final GroupReplica root;
+  private final IntSupplier last;
+  private final List<Consumer<GroupReplica>> preparations = new ArrayList<>();
+
+  /// By their numbers.
+  private volatile List<GroupReplica> replicas;
+
+  private boolean closed;
+
+  /// @param last the highest number of a group, as group 0 has it here
+  public Groups(GroupReplica root, IntSupplier last) {
+    this.root = root;
+    this.last = last;
+    this.replicas = List.of(root);
   }
 
-  /// Group 0 first.
+  public GroupReplica root() {
+    return root;
+  }
+
+  /// Every group that group 0 knows here, itself first. Waits for one that is being opened: who
+  /// left it out would take copies for unneeded that its files need.
+  ///
+  /// @throws IllegalStateException if it is not opened in time
   public List<GroupReplica> all() {
-    List<GroupReplica> all = new ArrayList<>();
-    all.add(root);
-    all.addAll(data);
-    return all;
+    int wanted = last.getAsInt();
+    if (replicas.size() <= wanted) {
+      awaitOpened(wanted);
+    }
+    return replicas;
   }
 
+  /// The same without group 0.
+  public List<GroupReplica> data() {
+    List<GroupReplica> all = all();
+    return all.subList(1, all.size());
+  }
+
+  /// One that is open; never waits.
   public Optional<GroupReplica> group(int number) {
-    if (root.group() == number) {
-      return Optional.of(root);
+    List<GroupReplica> open = replicas;
+    return number >= 0 && number < open.size() ? Optional.of(open.get(number)) : Optional.empty();
+  }
+
+  /// Does something for every replica, those to come included, before anybody else sees those.
+  ///
+  /// @param preparation must not ask for [#all]
+  public synchronized void prepare(Consumer<GroupReplica> preparation) {
+    replicas.forEach(preparation);
+    preparations.add(preparation);
+  }
+
+  /// The same for those of data groups.
+  void prepareData(Consumer<GroupReplica> preparation) {
+    prepare(
+        replica -> {
+          if (replica.group() != root.group()) {
+            preparation.accept(replica);
+          }
+        });
+  }
+
+  /// Opens those that are missing up to a number.
+  public synchronized void openUpTo(int number, IntFunction<GroupReplica> opener) {
+    while (!closed && replicas.size() <= number) {
+      GroupReplica replica = opener.apply(replicas.size());
+      preparations.forEach(preparation -> preparation.accept(replica));
+      replicas = Stream.concat(replicas.stream(), Stream.of(replica)).toList();
+      notifyAll();
     }
-    return data.stream().filter(replica -> replica.group() == number).findFirst();
+  }
+
+  private synchronized void awaitOpened(int number) {
+    long end = System.nanoTime() + OPENING.toNanos();
+    try {
+      while (replicas.size() <= number) {
+        long left = end - System.nanoTime();
+        if (closed || left <= 0) {
+          throw new IllegalStateException("group " + number + " is not open here");
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while group " + number + " was opened", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      notifyAll();
+    }
+    replicas.reversed().forEach(GroupReplica::close);
   }
 }

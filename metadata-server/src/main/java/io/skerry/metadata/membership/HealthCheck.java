@@ -115,7 +115,7 @@ public final class HealthCheck {
   private boolean addGroupProblems(List<Problem> problems) {
     boolean led = true;
     for (GroupReplica replica : groups.data()) {
-      if (replica.leaderAddress().isEmpty()) {
+      if (replica.leaderAddress().isEmpty() || outvoted(replica)) {
         led = false;
         problems.add(
             new Problem(
@@ -126,6 +126,14 @@ public final class HealthCheck {
       }
     }
     return led;
+  }
+
+  /// Whether half of its voters are down: a learner never notices that its leader is gone.
+  private boolean outvoted(GroupReplica replica) {
+    List<String> members = replica.members();
+    long down =
+        ledger.voters().stream().filter(it -> !it.up() && members.contains(it.address())).count();
+    return !replica.leading() && 2 * down >= Math.max(1, members.size());
   }
 
   private void addWorkerProblems(RootRows rows, List<Problem> problems) {

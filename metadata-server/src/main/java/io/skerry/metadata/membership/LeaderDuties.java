@@ -9,8 +9,6 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -67,12 +65,18 @@ public final class LeaderDuties {
   }
 
   /// The changes of the voters of every group.
-  public void startVoters(List<VoterSteps> steps) {
-    for (VoterSteps one : steps) {
-      Runnable news = housekeeping.onNews("voters of group " + one.group(), one::step);
-      one.onEnd(news);
-      follow(groups.group(one.group()).orElseThrow(), news);
-    }
+  ///
+  /// @param self address of this server
+  public PerGroup<VoterSteps> startVoters(String self) {
+    return new PerGroup<>(
+        groups,
+        replica -> {
+          VoterSteps steps = new VoterSteps(self, replica, groups, directory);
+          Runnable news = housekeeping.onNews("voters of group " + replica.group(), steps::step);
+          steps.onEnd(news);
+          follow(replica, news);
+          return steps;
+        });
   }
 
   /// Tells a step of changes in group 0, and when this server begins to lead a group.
@@ -86,17 +90,22 @@ public final class LeaderDuties {
     NamespaceKeys namespaces = new NamespaceKeys(groups, directory, keys);
     follow(groups.root(), housekeeping.onNews("keys", namespaces::follow));
     housekeeping.every(SECOND, "former keys", namespaces::drop);
-    for (GroupReplica replica : groups.data()) {
-      housekeeping.every(
-          HALF_SECOND,
-          "file keys of group " + replica.group(),
-          new Rewrapping(replica, directory, keys)::run);
-    }
+    groups.prepareData(
+        replica ->
+            housekeeping.every(
+                HALF_SECOND,
+                "file keys of group " + replica.group(),
+                new Rewrapping(replica, directory, keys)::run));
   }
 
   /// The comparison of storage nodes with the rows of every data group.
   public void startConvergence(Convergences convergences) {
-    convergences.start(housekeeping);
+    groups.prepareData(
+        replica ->
+            housekeeping.every(
+                HALF_SECOND,
+                "convergence of group " + replica.group(),
+                convergences.group(replica.group()).orElseThrow()::step));
   }
 
   /// The reading of all rows here.
@@ -107,30 +116,28 @@ public final class LeaderDuties {
   /// Duties of every group.
   ///
   /// @param retention how long change feeds are kept
-  public void startGroups(Map<Integer, SessionLeases> leases, FeedRetention retention) {
-    for (GroupReplica replica : groups.all()) {
-      SessionLeases own = leases.get(replica.group());
-      if (own == null) {
-        throw new IllegalArgumentException("no leases for group " + replica.group());
-      }
-      GroupSteps steps = new GroupSteps(replica, directory, own, clock);
-      String name = " of group " + replica.group();
-      housekeeping.every(SECOND, "session expiry" + name, steps::expireSessions);
-      if (replica.group() == groups.root().group()) {
-        housekeeping.every(TEN_SECONDS, "ends of backups", steps.backups()::expire);
-      } else {
-        Purge purge = new Purge(replica, clock);
-        housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
-        housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
-        housekeeping.every(TEN_SECONDS, "holds" + name, replica.holds()::sweep);
-        housekeeping.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
-        housekeeping.every(
-            TEN_SECONDS, "change feeds" + name, new FeedTrim(replica, retention, clock)::run);
-        follow(replica, housekeeping.onNews("adoption" + name, steps::adopt));
-        housekeeping.every(HALF_SECOND, "sweep" + name, steps::sweep);
-        housekeeping.every(SECOND, "held chunks" + name, steps.backups()::release);
-        housekeeping.every(SECOND, "removed nodes" + name, steps::forgetRemoved);
-      }
+  public void startGroups(PerGroup<SessionLeases> leases, FeedRetention retention) {
+    groups.prepare(replica -> startGroup(replica, leases.of(replica), retention));
+  }
+
+  private void startGroup(GroupReplica replica, SessionLeases own, FeedRetention retention) {
+    GroupSteps steps = new GroupSteps(replica, directory, own, clock);
+    String name = " of group " + replica.group();
+    housekeeping.every(SECOND, "session expiry" + name, steps::expireSessions);
+    if (replica.group() == groups.root().group()) {
+      housekeeping.every(TEN_SECONDS, "ends of backups", steps.backups()::expire);
+    } else {
+      Purge purge = new Purge(replica, clock);
+      housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
+      housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
+      housekeeping.every(TEN_SECONDS, "holds" + name, replica.holds()::sweep);
+      housekeeping.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
+      housekeeping.every(
+          TEN_SECONDS, "change feeds" + name, new FeedTrim(replica, retention, clock)::run);
+      follow(replica, housekeeping.onNews("adoption" + name, steps::adopt));
+      housekeeping.every(HALF_SECOND, "sweep" + name, steps::sweep);
+      housekeeping.every(SECOND, "held chunks" + name, steps.backups()::release);
+      housekeeping.every(SECOND, "removed nodes" + name, steps::forgetRemoved);
     }
   }
 

@@ -46,7 +46,7 @@ public final class LeaderFitness {
         voters.stream()
             .filter(
                 voter ->
-                    !voter.peer().votes()
+                    !voter.peer().wanted()
                         || voter.report().filter(report -> unfit(report, right)).isPresent())
             .map(NodeLedger.Voter::address)
             .toList());

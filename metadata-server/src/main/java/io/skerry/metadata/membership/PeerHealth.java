@@ -30,27 +30,35 @@ final class PeerHealth {
       if (leaving) {
         problems.add(leaving(voter));
       } else if (!voter.up()) {
-        problems.add(down(voter, up, voters.size()));
+        problems.add(down(voter, goingOn(rows, voter.peer(), up, voters.size())));
       } else {
-        addJoining(voter, problems);
+        addJoining(rows, voter, problems);
       }
     }
     addNumber(rows, problems);
   }
 
-  private static HealthCheck.Problem down(NodeLedger.Voter voter, long up, int all) {
+  private static HealthCheck.Problem down(NodeLedger.Voter voter, String doing) {
     return new HealthCheck.Problem(
         subject(voter),
         "down, last heard of %d s ago".formatted(voter.silence().toSeconds()),
-        voter.peer().learns()
-            ? "nobody waits for it; it has no vote"
-            : "the other %d go on; %d of %d are needed".formatted(up, all / 2 + 1, all),
+        doing,
         "start it, or see why %s is not reached; if it is lost: skerry node remove %s --lost"
             .formatted(voter.address(), voter.name()));
   }
 
+  private String goingOn(RootRows rows, Peer down, long up, int all) {
+    if (down.votes()) {
+      return "the other %d go on; %d of %d are needed".formatted(up, all / 2 + 1, all);
+    }
+    String where = names(groups(group -> rows.metadataGroup(group.group()).votes(down)));
+    return where.isEmpty()
+        ? "nobody waits for it; it has no vote"
+        : "its vote is missing in " + where;
+  }
+
   private HealthCheck.Problem leaving(NodeLedger.Voter voter) {
-    String where = names(groups(group -> member(group, voter.address())));
+    String where = names(groups(group -> group.has(voter.address())));
     return new HealthCheck.Problem(
         subject(voter),
         where.isEmpty() ? "leaving: is in no group any more" : "leaving: still in " + where,
@@ -58,24 +66,17 @@ final class PeerHealth {
         "");
   }
 
-  private void addJoining(NodeLedger.Voter voter, List<HealthCheck.Problem> problems) {
-    boolean learns = voter.peer().learns();
-    String missing =
-        names(
-            groups(
-                group -> !(learns ? group.learners() : group.members()).contains(voter.address())));
+  private void addJoining(
+      RootRows rows, NodeLedger.Voter voter, List<HealthCheck.Problem> problems) {
+    String missing = names(groups(group -> !rows.seated(voter.peer(), group)));
     if (!missing.isEmpty()) {
       problems.add(
           new HealthCheck.Problem(
               subject(voter),
-              "joining: does not %s %s yet".formatted(learns ? "follow" : "vote in", missing),
+              "joining: does not vote or follow as it shall yet in " + missing,
               "it gets what there is; then the leader of each group adds it, group 0's first",
               ""));
     }
-  }
-
-  private static boolean member(GroupReplica group, String address) {
-    return group.members().contains(address) || group.learners().contains(address);
   }
 
   private List<Integer> groups(Predicate<GroupReplica> which) {

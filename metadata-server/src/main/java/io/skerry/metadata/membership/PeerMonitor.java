@@ -54,13 +54,8 @@ public final class PeerMonitor {
     }
   }
 
-  /// Judged from replicas that vote themselves: others may not have heard of any voters yet.
+  /// Judged from replicas that are members themselves: others may not have heard of any voters yet.
   private boolean outEverywhere(String address) {
-    return groups.all().stream()
-        .allMatch(
-            group ->
-                group.members().contains(self)
-                    && !group.members().contains(address)
-                    && !group.learners().contains(address));
+    return groups.all().stream().allMatch(group -> group.has(self) && !group.has(address));
   }
 }

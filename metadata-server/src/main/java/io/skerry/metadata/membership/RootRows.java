@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
@@ -17,6 +18,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
@@ -45,6 +47,7 @@ public final class RootRows {
   private final List<RevokedToken> revokedTokens;
   private final List<Secret> macSecrets;
   private final List<Peer> peers;
+  private final Map<Integer, MetadataGroup> metadataGroups = new TreeMap<>();
   private final List<Backup> backups;
   private final List<FormerKey> formerKeys;
   private final Optional<MasterKeyUse> masterKey;
@@ -70,6 +73,7 @@ public final class RootRows {
     all(state, Node.all()).forEach(row -> nodes.put(row.id(), row));
     all(state, PlacementGroup.all()).forEach(row -> placementGroups.put(row.id(), row));
     peers = List.copyOf(all(state, Peer.all()));
+    all(state, MetadataGroup.all()).forEach(row -> metadataGroups.put(row.number(), row));
     backups = List.copyOf(all(state, Backup.all()));
     revokedTokens = List.copyOf(all(state, RevokedToken.all()));
     revokedTokens.forEach(token -> revokedTokenIds.add(token.id()));
@@ -197,6 +201,27 @@ public final class RootRows {
   /// The metadata server of this name, a removed one too.
   public Optional<Peer> peer(String name) {
     return peers.stream().filter(peer -> peer.name().equals(name)).findFirst();
+  }
+
+  /// What is wanted of a group, group 0 included.
+  public MetadataGroup metadataGroup(int number) {
+    return metadataGroups.getOrDefault(number, MetadataGroup.usual(number));
+  }
+
+  /// Whether a group was made later or has had voters of its own.
+  boolean special(int number) {
+    return metadataGroups.containsKey(number);
+  }
+
+  /// The highest number of a group; 0 until the cluster is bootstrapped.
+  public int lastGroup() {
+    return cluster.map(it -> MetadataGroup.last(it, metadataGroups.values())).orElse(0);
+  }
+
+  /// Whether a server is in a group what it shall be there, a voter or a learner.
+  public boolean seated(Peer peer, GroupReplica group) {
+    boolean votes = metadataGroup(group.group()).votes(peer);
+    return (votes ? group.members() : group.learners()).contains(peer.address());
   }
 
   /// Backups that data is held for, oldest first.

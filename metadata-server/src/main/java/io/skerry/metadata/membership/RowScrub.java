@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +23,7 @@ public final class RowScrub {
 
   private static final byte[] BEGINNING = {};
 
-  private final List<Rows> groups;
+  private final Supplier<List<Rows>> groups;
   private final BooleanSupplier paused;
   private int at;
   private byte[] after = BEGINNING;
@@ -38,14 +39,15 @@ public final class RowScrub {
     Optional<byte[]> verify(byte[] after, long bytes);
   }
 
-  RowScrub(List<Rows> groups, BooleanSupplier paused) {
-    this.groups = List.copyOf(groups);
+  RowScrub(Supplier<List<Rows>> groups, BooleanSupplier paused) {
+    this.groups = groups;
     this.paused = paused;
   }
 
   /// Of all groups of this server.
   public static RowScrub of(Groups groups, RootDirectory directory) {
-    List<Rows> all = groups.all().stream().map(one -> new Rows(one.group(), one::verify)).toList();
+    Supplier<List<Rows>> all =
+        () -> groups.all().stream().map(one -> new Rows(one.group(), one::verify)).toList();
     return new RowScrub(all, () -> directory.paused(Job.SCRUB));
   }
 
@@ -60,12 +62,13 @@ public final class RowScrub {
     if (resting || damage.isPresent() || paused.getAsBoolean()) {
       return;
     }
-    Rows rows = groups.get(at);
+    List<Rows> all = groups.get();
+    Rows rows = all.get(at);
     try {
       Optional<byte[]> next = rows.reader().verify(after, BYTES);
       after = next.orElse(BEGINNING);
       if (next.isEmpty()) {
-        at = (at + 1) % groups.size();
+        at = (at + 1) % all.size();
         endedAtNanos = System.nanoTime();
       }
     } catch (StoreFailedException e) {

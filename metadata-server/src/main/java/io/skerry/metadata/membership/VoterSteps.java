@@ -1,6 +1,7 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.membership.VoterPlan.Step;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.VoterChange;
@@ -154,9 +155,12 @@ public final class VoterSteps {
     return true;
   }
 
+  /// Whether it may have been a learner here.
   private boolean promoted(String address) {
-    return directory.current().peersEver().stream()
-        .anyMatch(peer -> peer.address().equals(address) && peer.state() == Peer.State.PROMOTED);
+    return directory.current().special(replica.group())
+        || directory.current().peersEver().stream()
+            .anyMatch(
+                peer -> peer.address().equals(address) && peer.state() == Peer.State.PROMOTED);
   }
 
   /// Whether somebody else is about to lead. If nobody can, or has just failed to, other steps go
@@ -207,13 +211,17 @@ public final class VoterSteps {
       VoterPlan.Wish same = new VoterPlan.Wish(Set.copyOf(voters), Set.copyOf(now.learners()));
       return new VoterPlan(self, now, same, Set.of(), Set.of(), paused());
     }
-    VoterPlan.Wish wish =
-        new VoterPlan.Wish(
-            addresses(rows.peersEver(), Peer::votes), addresses(rows.peersEver(), Peer::learns));
+    VoterPlan.Wish wish = wish(rows, replica);
     GroupReplica root = groups.root();
     return replica.group() == root.group()
-        ? new VoterPlan(self, now, wish, everybody(wish), votersOfData(voters), paused())
+        ? new VoterPlan(self, now, wish, everybody(wish), votersOfData(rows, voters), paused())
         : new VoterPlan(self, now, wish, everybody(root), Set.of(), paused());
+  }
+
+  private static VoterPlan.Wish wish(RootRows rows, GroupReplica of) {
+    MetadataGroup group = rows.metadataGroup(of.group());
+    return new VoterPlan.Wish(
+        addresses(rows.peersEver(), group::votes), addresses(rows.peersEver(), group::learns));
   }
 
   private static Set<String> addresses(List<Peer> peers, Predicate<Peer> which) {
@@ -239,11 +247,14 @@ public final class VoterSteps {
     return Set.copyOf(pausedUntilNanos.keySet());
   }
 
-  /// Who votes in a data group; everybody, as long as that is not known here.
-  private Set<String> votersOfData(List<String> voters) {
+  /// Who votes in a data group though he shall not; whoever might, as long as that is not known
+  /// here.
+  private Set<String> votersOfData(RootRows rows, List<String> voters) {
     Set<String> kept = new HashSet<>();
     for (GroupReplica data : groups.data()) {
-      kept.addAll(data.members().contains(self) ? data.members() : voters);
+      Set<String> wanted = wish(rows, data).voters();
+      List<String> voting = data.has(self) ? data.members() : voters;
+      voting.stream().filter(voter -> !wanted.contains(voter)).forEach(kept::add);
     }
     return kept;
   }

@@ -31,6 +31,7 @@ public sealed interface Row
         LockHolding,
         MapVersion,
         MasterKeyUse,
+        MetadataGroup,
         Namespace,
         Node,
         OutcomeRecord,

@@ -44,7 +44,8 @@ public enum Table {
   FORMER_KEY(41),
   MASTER_KEY(42),
   DIRECTORY_QUOTA(43),
-  JOB_PAUSE(44);
+  JOB_PAUSE(44),
+  METADATA_GROUP(45);
 
   private final int number;
 

@@ -124,6 +124,11 @@ public final class GroupReplica implements AutoCloseable {
     return VoterChange.learners(node);
   }
 
+  /// Whether a server is known here as one or the other.
+  public boolean has(String address) {
+    return !members().isEmpty() && (members().contains(address) || learners().contains(address));
+  }
+
   /// host:port of every voter that answers this replica, itself included; empty unless it leads.
   public List<String> reachable() {
     if (!leading()) {

@@ -191,10 +191,17 @@ public final class Access {
     return place;
   }
 
+  /// The replica here of a group, which may have been made a moment ago.
   private GroupReplica replica(int group) {
-    return groups
-        .group(group)
-        .orElseThrow(() -> new Failure(ErrorCode.INVALID_ARGUMENT, "no group " + group));
+    Optional<GroupReplica> open = groups.group(group);
+    if (open.isPresent()) {
+      return open.get();
+    }
+    if (group < 0
+        || find(rows -> Optional.of(rows.lastGroup()).filter(last -> last >= group)).isEmpty()) {
+      throw new Failure(ErrorCode.INVALID_ARGUMENT, "no group " + group);
+    }
+    throw new Failure(ErrorCode.RETRY, "group " + group + " is being opened here");
   }
 
   /// The replica here of a group.

@@ -12,6 +12,7 @@ import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupHolds;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
@@ -33,13 +34,17 @@ record BackupSource(BackupReading reading) implements Readings.Source<ReadBackup
     boolean complete = false;
     try {
       View root = sources.get(sources.size() - 1).rows();
+      int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+      if (last != sources.size() - 1) {
+        throw new Failure(ErrorCode.RETRY, "group " + last + " has just been made");
+      }
       byte[] key = KeyWrap.newKey(RANDOM);
       BackupHead head =
           new BackupHead(
               backup.id(),
               cluster.cluster(),
               cluster.incarnation(),
-              cluster.dataGroups(),
+              last,
               backup.atMillis(),
               keys.master(root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE)).wrap(key));
       requireKeys(sources, root);

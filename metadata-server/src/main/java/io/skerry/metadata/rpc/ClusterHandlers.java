@@ -55,8 +55,8 @@ import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
+import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.rpc.UpgradeReply;
-import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
 import io.skerry.proto.rpc.WhoAmIRequest;
@@ -97,11 +97,11 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   @Override
   public void describeCluster(
       DescribeClusterRequest request, StreamObserver<DescribeClusterReply> observer) {
-    Answers.send(
+    tell(
         observer,
         "DescribeCluster",
-        () ->
-            ClusterReplies.cluster(rows(), access.groups().all(), sight.voters(), sight.ledger()));
+        rows ->
+            ClusterReplies.cluster(rows, access.groups().all(), sight.voters(), sight.ledger()));
   }
 
   @Override
@@ -117,36 +117,20 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
 
   @Override
   public void listUsers(ListUsersRequest request, StreamObserver<ListUsersReply> observer) {
-    Answers.send(
-        observer,
-        "ListUsers",
-        () -> {
-          RootRows rows = rows();
-          ListUsersReply.Builder reply = ListUsersReply.newBuilder();
-          rows.users().forEach(user -> reply.addUsers(ClusterReplies.user(user, "", rows)));
-          return reply.build();
-        });
+    tell(observer, "ListUsers", ClusterReplies::users);
   }
 
   @Override
   public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsReply> observer) {
-    Answers.send(
-        observer,
-        "ListGroups",
-        () -> {
-          ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
-          rows().userGroups().forEach(group -> reply.addGroups(group(group)));
-          return reply.build();
-        });
+    tell(observer, "ListGroups", ClusterReplies::groups);
   }
 
   @Override
   public void whoAmI(WhoAmIRequest request, StreamObserver<UserReply> observer) {
-    Answers.send(
+    tell(
         observer,
         "WhoAmI",
-        () -> {
-          RootRows rows = rows();
+        rows -> {
           PeerIdentity identity = Access.identity();
           UserInfo user =
               rows.user(identity.name())
@@ -184,7 +168,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void createNamespace(
       CreateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
     String name = request.getNamespace().getName();
-    change(observer, "CreateNamespace", name, () -> namespaces.create(request));
+    change(observer, "CreateNamespace", name, () -> namespaces.create(request, nodes.electorate()));
   }
 
   @Override
@@ -196,6 +180,12 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void setHome(SetHomeRequest request, StreamObserver<NamespaceReply> observer) {
     String what = request.getNamespace() + ' ' + request.getSite();
     change(observer, "SetHome", what, () -> namespaces.settle(request));
+  }
+
+  @Override
+  public void setVoters(SetVotersRequest request, StreamObserver<NamespaceReply> observer) {
+    String what = request.getNamespace() + ' ' + request.getVotersList();
+    change(observer, "SetVoters", what, () -> namespaces.seat(request, nodes.electorate()));
   }
 
   @Override
@@ -300,7 +290,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
               new CreateUserGroup(caller, request.getName(), request.getGid());
           mutations.submit(root, caller, request.getId(), command);
           UserGroup made = row(root, UserGroup.key(request.getName()));
-          return GroupReply.newBuilder().setGroup(group(made)).build();
+          return GroupReply.newBuilder().setGroup(ClusterReplies.group(made)).build();
         });
   }
 
@@ -362,10 +352,6 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void finalizeUpgrade(
       FinalizeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
     change(observer, "FinalizeUpgrade", "cluster", () -> upgrades.raise(request));
-  }
-
-  private static UserGroupInfo group(UserGroup group) {
-    return UserGroupInfo.newBuilder().setName(group.name()).setGid(group.gid()).build();
   }
 
   private <R extends Row> R row(GroupReplica root, RowKey<R> key) {

@@ -12,17 +12,21 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
+import io.skerry.proto.rpc.ListGroupsReply;
+import io.skerry.proto.rpc.ListUsersReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.PlacementGroupInfo;
 import io.skerry.proto.rpc.Problem;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.ServerList;
+import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
@@ -49,7 +53,9 @@ final class ClusterReplies {
               .addAllMembers(replica.members().stream().map(voters::nodeOf).toList())
               .setAppliedIndex(replica.appliedIndex()));
     }
-    ledger.voters().forEach(voter -> reply.addNodes(node(voter, replicas)));
+    ledger
+        .voters()
+        .forEach(voter -> reply.addNodes(node(voter, duty(voter.peer(), replicas, rows))));
     rows.nodes().forEach(node -> reply.addNodes(node(node, ledger)));
     rows.placementGroups().forEach(group -> reply.addPlacementGroups(placementGroup(group)));
     return reply.build();
@@ -68,7 +74,7 @@ final class ClusterReplies {
     return info.build();
   }
 
-  private static NodeInfo node(NodeLedger.Voter voter, List<GroupReplica> replicas) {
+  private static NodeInfo node(NodeLedger.Voter voter, String duty) {
     Peer peer = voter.peer();
     return NodeInfo.newBuilder()
         .setName(peer.name())
@@ -78,19 +84,18 @@ final class ClusterReplies {
         .setAddress(peer.address())
         .setState(voter.up() ? "up" : "down")
         .setLastSeenMillisAgo(voter.silence().toMillis())
-        .setDuty(duty(peer, replicas))
+        .setDuty(duty)
         .build();
   }
 
-  private static String duty(Peer peer, List<GroupReplica> replicas) {
+  private static String duty(Peer peer, List<GroupReplica> replicas, RootRows rows) {
     if (!peer.wanted()) {
       return "leaving";
     }
     boolean everywhere =
         replicas.stream()
             .filter(replica -> !replica.members().isEmpty())
-            .map(peer.votes() ? GroupReplica::members : GroupReplica::learners)
-            .allMatch(members -> members.contains(peer.address()));
+            .allMatch(replica -> rows.seated(peer, replica));
     String there = peer.votes() ? "serving" : "learner";
     return everywhere ? there : "joining";
   }
@@ -209,5 +214,21 @@ final class ClusterReplies {
   /// A worker is no user and has no row.
   static UserInfo worker(String name) {
     return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.word()).build();
+  }
+
+  static ListUsersReply users(RootRows rows) {
+    ListUsersReply.Builder reply = ListUsersReply.newBuilder();
+    rows.users().forEach(user -> reply.addUsers(user(user, "", rows)));
+    return reply.build();
+  }
+
+  static ListGroupsReply groups(RootRows rows) {
+    ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
+    rows.userGroups().forEach(group -> reply.addGroups(group(group)));
+    return reply.build();
+  }
+
+  static UserGroupInfo group(UserGroup group) {
+    return UserGroupInfo.newBuilder().setName(group.name()).setGid(group.gid()).build();
   }
 }

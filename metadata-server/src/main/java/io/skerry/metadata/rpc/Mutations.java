@@ -4,13 +4,13 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.RequestKey;
 import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.membership.PerGroup;
 import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 
 /// Submits what people ask for, under their session's request number, and renews that session.
@@ -18,12 +18,12 @@ public final class Mutations {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final GroupCalls calls;
-  private final Map<Integer, SessionLeases> leases;
+  private final PerGroup<SessionLeases> leases;
   private final InstantSource clock;
 
-  public Mutations(GroupCalls calls, Map<Integer, SessionLeases> leases, InstantSource clock) {
+  public Mutations(GroupCalls calls, PerGroup<SessionLeases> leases, InstantSource clock) {
     this.calls = calls;
-    this.leases = Map.copyOf(leases);
+    this.leases = leases;
     this.clock = clock;
   }
 
@@ -67,8 +67,7 @@ public final class Mutations {
   }
 
   SessionLeases leases(GroupReplica replica) {
-    return Optional.ofNullable(leases.get(replica.group()))
-        .orElseThrow(() -> Translation.invalid("no group " + replica.group()));
+    return leases.of(replica);
   }
 
   Instant now() {

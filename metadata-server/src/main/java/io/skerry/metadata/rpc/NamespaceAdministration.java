@@ -4,6 +4,7 @@ import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
+import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.GrantRole;
 import io.skerry.metadata.command.SetCoding;
 import io.skerry.metadata.command.SetCompression;
@@ -11,6 +12,7 @@ import io.skerry.metadata.command.SetHome;
 import io.skerry.metadata.command.SetInline;
 import io.skerry.metadata.command.SetQuota;
 import io.skerry.metadata.command.SetTrash;
+import io.skerry.metadata.command.SetVoters;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Counter;
@@ -31,6 +33,7 @@ import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
+import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
@@ -64,7 +67,8 @@ final class NamespaceAdministration {
     this.adoption = adoption;
   }
 
-  NamespaceReply create(CreateNamespaceRequest request) {
+  /// @param seen who could found a group for it
+  NamespaceReply create(CreateNamespaceRequest request, Electorate seen) {
     NamespaceInfo wish = request.getNamespace();
     Namespace.Policy policy =
         new Namespace.Policy(
@@ -87,7 +91,8 @@ final class NamespaceAdministration {
               wish.getGroup(),
               Translation.mode(wish.getMode()),
               policy,
-              newKey());
+              newKey(),
+              request.getOwnGroup() ? Optional.of(seen) : Optional.empty());
         });
   }
 
@@ -152,6 +157,13 @@ final class NamespaceAdministration {
   NamespaceReply settle(SetHomeRequest request) {
     return changed(
         request.getId(), caller -> new SetHome(caller, request.getNamespace(), request.getSite()));
+  }
+
+  /// Says which servers vote in its group.
+  NamespaceReply seat(SetVotersRequest request, Electorate seen) {
+    return changed(
+        request.getId(),
+        caller -> new SetVoters(caller, request.getNamespace(), request.getVotersList(), seen));
   }
 
   /// Says how clients compress what they write.
@@ -224,11 +236,7 @@ final class NamespaceAdministration {
         calls
             .readApplied(root, view -> view.get(Namespace.key((int) changed)))
             .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
-    GroupReplica replica =
-        access
-            .groups()
-            .group(namespace.group())
-            .orElseThrow(() -> new IllegalStateException("no group " + namespace.group()));
+    GroupReplica replica = access.groups().all().get(namespace.group());
     if (!adoption.awaitAdopted(replica, namespace, ADOPTION_PATIENCE)) {
       LOG.atWarn().addKeyValue("namespace", namespace.name()).log("namespace is not adopted yet");
     }

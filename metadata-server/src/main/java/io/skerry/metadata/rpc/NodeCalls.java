@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.MaintainNode;
 import io.skerry.metadata.command.RemoveNode;
 import io.skerry.metadata.command.RevokeNode;
@@ -42,6 +43,11 @@ final class NodeCalls {
     this.mutations = mutations;
     this.ledger = ledger;
     this.peers = new PeerAdministration(access, mutations, ledger);
+  }
+
+  /// The metadata servers as they are seen here.
+  Electorate electorate() {
+    return peers.seen();
   }
 
   NodeReply drain(NodeRequest request) {

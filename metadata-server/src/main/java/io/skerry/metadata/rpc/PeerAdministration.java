@@ -7,7 +7,6 @@ import io.skerry.metadata.command.RemovePeer;
 import io.skerry.metadata.command.SetPeerVote;
 import io.skerry.metadata.membership.NodeLedger;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
@@ -43,21 +42,21 @@ final class PeerAdministration {
         .build();
   }
 
-  private Electorate seen() {
+  Electorate seen() {
     List<String> up =
         ledger.voters().stream().filter(NodeLedger.Voter::up).map(NodeLedger.Voter::name).toList();
     return new Electorate(up, votersEverywhere());
   }
 
-  /// Those that vote in every group, as far as it is known here.
+  /// Those that vote wherever they shall, as far as it is known here.
   private List<String> votersEverywhere() {
     return ledger.voters().stream()
         .map(NodeLedger.Voter::peer)
         .filter(
             peer ->
-                access.groups().all().stream()
-                    .map(GroupReplica::members)
-                    .allMatch(members -> members.contains(peer.address())))
+                peer.votes()
+                    && access.groups().all().stream()
+                        .allMatch(group -> access.rows().seated(peer, group)))
         .map(Peer::name)
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.metadata.authority.CertificateAuthority;
+import io.skerry.metadata.model.MetadataGroup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,6 @@ public record MetadataConfig(
   /// Room for the Raft log and a checkpoint while an administrator makes space.
   public static final long MIN_FREE_BYTES_DEFAULT = 2L << 30;
 
-  private static final int DATA_GROUPS_MAX = 256;
   private static final int PLACEMENT_GROUPS_PER_NODE_MAX = 256;
 
   /// One metadata server as the others reach it.
@@ -180,7 +180,7 @@ public record MetadataConfig(
     if (incarnation <= 0 || incarnation >>> 48 != 0) {
       throw new IllegalArgumentException("incarnation must be between 1 and 2^48 - 1");
     }
-    within("dataGroups", dataGroups, 1, DATA_GROUPS_MAX);
+    within("dataGroups", dataGroups, 1, MetadataGroup.NUMBER_MAX);
     within("placementGroupsPerNode", placementGroupsPerNode, 1, PLACEMENT_GROUPS_PER_NODE_MAX);
     if (minFreeBytes < 0) {
       throw new IllegalArgumentException("minFreeBytes must not be negative");

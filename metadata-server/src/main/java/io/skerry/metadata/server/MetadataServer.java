@@ -19,6 +19,7 @@ import io.skerry.metadata.membership.NodeLedger;
 import io.skerry.metadata.membership.NodeMonitor;
 import io.skerry.metadata.membership.PeerMonitor;
 import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.membership.PerGroup;
 import io.skerry.metadata.membership.RepairMonitor;
 import io.skerry.metadata.membership.RootDirectory;
 import io.skerry.metadata.membership.RowScrub;
@@ -27,7 +28,6 @@ import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.membership.VoterSteps;
 import io.skerry.metadata.placement.BalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
-import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rpc.Access;
 import io.skerry.metadata.rpc.AccessTokenHandlers;
@@ -64,9 +64,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -139,17 +137,16 @@ public final class MetadataServer implements AutoCloseable {
         List.of(transport.service(), new CallLines(services, gates, readers).service());
     keepServer(ports.main(config.listen(), new Ports.Offer(readers, gates, atOnce, services)));
     transport.connect(others());
-    Replicas replicas = new Replicas(config, transport, disk, told);
-    Groups groups = replicas.start(this::keep);
-    Watch watch = watch(groups);
+    Watch watch = watch(new Replicas(config, transport, disk, told).start(clock, this::keep));
+    Groups groups = watch.groups();
     KeyCheck.refuseWrongMasterKey(watch.directory(), material, keys);
-    FormatCheck.follow(groups.root(), watch.directory(), told);
+
     gate.know(watch.peers());
     Adoption adoption = new Adoption();
-    Map<Integer, SessionLeases> leases = leases(groups);
+    Duration lease = Duration.ofMillis(config.timing().sessionLeaseMillis());
+    PerGroup<SessionLeases> leases = new PerGroup<>(groups, it -> new SessionLeases(it, lease));
     LeaderDuties duties = startDuties(watch, leases, material, keys);
-    List<VoterSteps> steps = voterSteps(watch);
-    duties.startVoters(steps);
+    PerGroup<VoterSteps> steps = duties.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
     OwnReports own = own(watch, keys, tls, told);
     duties.startReports(
@@ -254,8 +251,9 @@ public final class MetadataServer implements AutoCloseable {
       Convergences convergences,
       RowScrub scrub) {}
 
-  private Watch watch(Groups groups) {
-    RootDirectory directory = new RootDirectory(groups.root(), clock);
+  private Watch watch(Replicas.Started started) {
+    Groups groups = started.groups();
+    RootDirectory directory = started.directory();
     Peers peers = new Peers(FoundingPeers.of(config), directory);
     peers.follow(groups.root());
     Convergences convergences = keep(new Convergences(groups, clock));
@@ -265,7 +263,7 @@ public final class MetadataServer implements AutoCloseable {
 
   private LeaderDuties startDuties(
       Watch watch,
-      Map<Integer, SessionLeases> leases,
+      PerGroup<SessionLeases> leases,
       Optional<BootstrapMaterial> material,
       KeyRing keys) {
     Groups groups = watch.groups();
@@ -297,23 +295,6 @@ public final class MetadataServer implements AutoCloseable {
   private BalancePlanner.Rule balanceRule() {
     return new BalancePlanner.Rule(
         config.balance().percent(), config.balance().moves(), config.placementGroupsPerNode());
-  }
-
-  private List<VoterSteps> voterSteps(Watch watch) {
-    String self = config.advertise().toString();
-    Groups groups = watch.groups();
-    return groups.all().stream()
-        .map(replica -> new VoterSteps(self, replica, groups, watch.directory()))
-        .toList();
-  }
-
-  private Map<Integer, SessionLeases> leases(Groups groups) {
-    Duration lease = Duration.ofMillis(config.timing().sessionLeaseMillis());
-    Map<Integer, SessionLeases> leases = new HashMap<>();
-    for (GroupReplica replica : groups.all()) {
-      leases.put(replica.group(), new SessionLeases(replica, lease));
-    }
-    return leases;
   }
 
   private NodeLedger ledger(Peers peers, RootDirectory directory) {

@@ -16,6 +16,7 @@ import io.skerry.metadata.membership.Convergence;
 import io.skerry.metadata.membership.Convergences;
 import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.membership.HealthCheck;
+import io.skerry.metadata.membership.PerGroup;
 import io.skerry.metadata.membership.VoterSteps;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
@@ -49,16 +50,19 @@ final class Metrics implements AutoCloseable {
       Convergences convergences,
       Grants grants,
       LoadGate gate,
-      List<VoterSteps> voters) {
+      PerGroup<VoterSteps> voters) {
     new JvmMemoryMetrics().bindTo(registry);
     collector.bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ClassLoaderMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    groups.all().forEach(this::bind);
-    voters.forEach(this::bindVoters);
-    convergences.all().forEach(this::bindConvergence);
+    groups.prepare(
+        replica -> {
+          bind(replica);
+          bindVoters(voters.of(replica));
+          convergences.group(replica.group()).ifPresent(this::bindConvergence);
+        });
     Gauge.builder("skerry.calls.active", gate, LoadGate::calls)
         .description("Calls that are being answered")
         .register(registry);

@@ -8,11 +8,15 @@ import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.command.Unlink;
 import io.skerry.metadata.membership.Groups;
+import io.skerry.metadata.membership.RootDirectory;
+import io.skerry.metadata.membership.RootRows;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.GroupSettings;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.store.StoreRefusedException;
-import java.util.ArrayList;
+import io.skerry.proto.types.FormatLevel;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -32,29 +36,65 @@ final class Replicas {
     this.fatal = fatal;
   }
 
-  /// @param opened told of every replica as soon as it runs
+  /// The replicas, and what that of group 0 says.
+  record Started(Groups groups, RootDirectory directory) {}
+
+  /// Starts the groups that there are, and from now on those that are made.
+  ///
+  /// @param opened told of what is to be closed, as soon as anything runs
   /// @throws Refusal if the data of a group cannot be served
-  Groups start(Consumer<GroupReplica> opened) throws Refusal {
-    List<GroupReplica> replicas = new ArrayList<>();
-    for (int group = 0; group <= config.dataGroups(); group++) {
-      try {
-        GroupReplica replica = GroupReplica.start(settings(group), transport);
-        opened.accept(replica);
-        replicas.add(replica);
-      } catch (StoreRefusedException e) {
-        throw disk.explained(e) instanceof Refusal full
-            ? full
-            : new Refusal(String.valueOf(e.getMessage()), e);
-      }
+  Started start(InstantSource clock, Consumer<Groups> opened) throws Refusal {
+    try {
+      GroupReplica root = open(MetadataGroup.usual(0));
+      RootDirectory directory = new RootDirectory(root, clock);
+      Groups groups = new Groups(root, () -> directory.current().lastGroup());
+      opened.accept(groups);
+      follow(groups, directory.current());
+      root.onApplied(index -> followOrEnd(groups, directory.current()));
+      return new Started(groups, directory);
+    } catch (StoreRefusedException e) {
+      throw disk.explained(e) instanceof Refusal full
+          ? full
+          : new Refusal(String.valueOf(e.getMessage()), e);
     }
-    return new Groups(replicas.get(0), replicas.subList(1, replicas.size()));
   }
 
-  private GroupSettings settings(int group) {
-    List<String> voters =
-        config.founder()
-            ? config.voters().stream().map(voter -> voter.address().toString()).toList()
-            : List.of();
+  /// Keeps this server from rows that it would misread, or write again without what it does not
+  /// know.
+  static void requireFormat(int level) throws Refusal {
+    int supported = FormatLevel.supported();
+    if (supported < level) {
+      throw new Refusal(FormatLevel.refusal(level, supported));
+    }
+  }
+
+  private void followOrEnd(Groups groups, RootRows rows) {
+    try {
+      follow(groups, rows);
+    } catch (Refusal | RuntimeException e) {
+      fatal.accept(e);
+    }
+  }
+
+  private void follow(Groups groups, RootRows rows) throws Refusal {
+    requireFormat(rows.formatLevel());
+    groups.openUpTo(
+        Math.max(config.dataGroups(), rows.lastGroup()), group -> open(rows.metadataGroup(group)));
+  }
+
+  private GroupReplica open(MetadataGroup group) {
+    return GroupReplica.start(settings(group.number(), firstVoters(group)), transport);
+  }
+
+  /// None where this server is none of them: it waits until a leader takes it in.
+  private List<String> firstVoters(MetadataGroup group) {
+    if (config.founder() && group.number() <= config.dataGroups()) {
+      return config.voters().stream().map(voter -> voter.address().toString()).toList();
+    }
+    return group.founders().contains(config.advertise().toString()) ? group.founders() : List.of();
+  }
+
+  private GroupSettings settings(int group, List<String> voters) {
     return new GroupSettings(
             group,
             config.cluster(),

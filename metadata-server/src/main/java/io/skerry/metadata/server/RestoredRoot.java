@@ -39,7 +39,7 @@ final class RestoredRoot {
   /// Looks at a row of the backup.
   void see(Row row) throws Refusal {
     switch (row) {
-      case ClusterIdentity cluster -> FormatCheck.require(cluster.formatLevel());
+      case ClusterIdentity cluster -> Replicas.requireFormat(cluster.formatLevel());
       case Secret secret -> newest.put(secret.kind(), secret); // versions come in their order
       case Peer peer -> {
         if (!peer.present()) {

@@ -31,6 +31,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
@@ -217,6 +218,7 @@ public final class SampleRows {
           new FileKey(3, 13, new WrappedKey(7, new byte[] {2, -1}), 0, false),
           new FormerKey(3, 2, new byte[] {5, -2}),
           new FormerKey(3, 1, new byte[0]),
+          new MetadataGroup(2, List.of("h:1"), List.of("m1")),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
           new MasterKeyUse(2, "3f2a9c01d4e5", 1_700_000_000_000L),
           new Session(77, "user/alice", 12, 1_700_000_000_000L),

@@ -56,7 +56,7 @@ class KeyRotationTest {
     Secret mac = new Secret(Secret.Kind.MAC, 1, store(FIRST).newest().wrap(filled(9)));
     done(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
     Namespace.Policy defaults = new Namespace.Policy(0, 0, 0, 0);
-    done(new CreateNamespace(ADMIN, "demo", "", "", 0, defaults, newKey()));
+    done(new CreateNamespace(ADMIN, "demo", "", "", 0, defaults, newKey(), Optional.empty()));
   }
 
   private Outcome run(Command command) {

@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -179,5 +183,58 @@ class PeerCommandsTest {
 
   private static SetPeerVote vote(String name, boolean votes, String... up) {
     return new SetPeerVote(ADMIN, name, votes, new Electorate(List.of(up), List.of(up)));
+  }
+
+  private static CreateNamespace withOwnGroup(String name, String... up) {
+    Optional<Electorate> seen = Optional.of(new Electorate(List.of(up), List.of(up)));
+    return new CreateNamespace(
+        ADMIN, name, "", "", 0, new Namespace.Policy(0, 0, 0, 0), Scene.KEY, seen);
+  }
+
+  private static SetVoters voters(String... names) {
+    List<String> up = List.of("m1", "m2", "m3", "m4");
+    return new SetVoters(ADMIN, "lake", List.of(names), new Electorate(up, up));
+  }
+
+  @Test
+  void theFormatLevelRisesWhenEveryServerOfTheRowsSupportsIt() {
+    done(new Bootstrap("home", 7, FormatLevel.FIRST, 1, List.of(), "admin"));
+    seed(2);
+    rejected(ErrorCode.NOT_SUPPORTED, withOwnGroup("lake", "m1", "m2"));
+    rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 2)));
+    Map<String, Integer> both = Map.of("metadata/m1", 2, "metadata/m2", 2);
+    rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(Scene.ALICE, both));
+    done(new FinalizeUpgrade(ADMIN, both));
+    done(new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 1, "metadata/m2", 1)));
+    done(withOwnGroup("lake", "m1", "m2"));
+  }
+
+  @Test
+  void groupsAreFoundedByAMajorityAndAreNotMany() {
+    done(new Bootstrap("home", 7, FormatLevel.NEWEST, 2, List.of(), "admin"));
+    seed(3);
+    rejected(ErrorCode.NOT_PERMITTED, withOwnGroup("lake", "m1"));
+    for (int id = 1; id <= MetadataGroups.OWN_MAX; id++) {
+      done(withOwnGroup("n" + id, "m1", "m2"));
+      assertEquals(2 + id, root.get(Namespace.key(id)).orElseThrow().group());
+    }
+    assertEquals(3, root.get(MetadataGroup.key(3)).orElseThrow().founders().size());
+    rejected(ErrorCode.NOT_PERMITTED, withOwnGroup("lake", "m1", "m2"));
+  }
+
+  @Test
+  void votersOfAGroupAreEnoughAndThereAndStay() {
+    done(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+    seed(5);
+    done(withOwnGroup("lake", "m1", "m2", "m3"));
+    rejected(ErrorCode.INVALID_ARGUMENT, voters("m1", "m2", "m2"));
+    rejected(ErrorCode.NOT_FOUND, voters("m1", "m2", "m9"));
+    rejected(ErrorCode.NOT_PERMITTED, voters("m1", "m2", "m5"));
+    done(voters("m1", "m2", "m4"));
+    RemovePeer removal = remove("m4", "m1", "m2", "m3", "m4");
+    assertTrue(rejected(ErrorCode.NOT_PERMITTED, removal).contains("/lake"));
+    done(voters());
+    done(removal);
+    rejected(ErrorCode.NOT_PERMITTED, voters("m1", "m2", "m4"));
   }
 }

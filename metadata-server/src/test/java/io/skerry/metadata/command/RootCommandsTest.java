@@ -71,7 +71,7 @@ class RootCommandsTest {
   }
 
   private static CreateNamespace namespace(String name) {
-    return new CreateNamespace(ADMIN, name, "", "", 0, DEFAULTS, Scene.KEY);
+    return new CreateNamespace(ADMIN, name, "", "", 0, DEFAULTS, Scene.KEY, Optional.empty());
   }
 
   @Test
@@ -218,10 +218,12 @@ class RootCommandsTest {
     rejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
     rejected(ErrorCode.INVALID_ARGUMENT, namespace("../x"));
     rejected(
-        ErrorCode.NOT_FOUND, new CreateNamespace(ADMIN, "x", "nobody", "", 0, DEFAULTS, Scene.KEY));
+        ErrorCode.NOT_FOUND,
+        new CreateNamespace(ADMIN, "x", "nobody", "", 0, DEFAULTS, Scene.KEY, Optional.empty()));
     rejected(
         ErrorCode.INVALID_ARGUMENT,
-        new CreateNamespace(ADMIN, "x", "", "", 0, new Namespace.Policy(2, 3, 0, 0), Scene.KEY));
+        new CreateNamespace(
+            ADMIN, "x", "", "", 0, new Namespace.Policy(2, 3, 0, 0), Scene.KEY, Optional.empty()));
   }
 
   @Test

@@ -41,7 +41,8 @@ class RowScrubTest {
           MetadataStore bad = open(kind + 2)) {
         RowScrub scrub =
             new RowScrub(
-                List.of(new RowScrub.Rows(1, good::verify), new RowScrub.Rows(2, bad::verify)),
+                () ->
+                    List.of(new RowScrub.Rows(1, good::verify), new RowScrub.Rows(2, bad::verify)),
                 paused::get);
         paused.set(true);
         steps(scrub);

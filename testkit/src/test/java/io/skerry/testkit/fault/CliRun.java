@@ -1,5 +1,7 @@
 package io.skerry.testkit.fault;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.skerry.cli.CommandLineRun;
 import io.skerry.cli.shell.Globals;
 import io.skerry.cli.shell.Shell;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,5 +57,12 @@ public record CliRun(Path home) {
     shell.terminal().flush();
     return new Result(
         exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /// Runs a command that must succeed; answers what it has printed.
+  public String succeed(String... arguments) {
+    Result result = run(List.of(arguments));
+    assertEquals(0, result.exitCode(), () -> Arrays.toString(arguments) + ": " + result.err());
+    return result.out().strip();
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CheckFinding;
 import io.skerry.client.FileStatus;
 import io.skerry.client.HealthReport;
+import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -47,6 +48,8 @@ class P1BackupTest {
         for (int i = 0; i < FILES; i++) {
           Contents.write(alice.files(), path(i), content(i));
         }
+        admin.cluster().createNamespace(NamespaceSpec.of("lake").withOwnGroup(true));
+        Contents.write(admin.files(), "/lake/f", content(1));
         SkerryException refused =
             assertThrows(
                 SkerryException.class, () -> alice.cluster().backups().create(backup, PATIENCE));
@@ -57,6 +60,7 @@ class P1BackupTest {
         assertEquals(1, cli.run(create).exitCode(), "the file is there");
         String listed = cli.run(List.of("backup", "list")).out();
         assertTrue(listed.contains("admin/admin") && listed.contains("complete"), listed);
+        admin.files().delete("/lake/f");
         undo(alice);
         collectGarbage(cluster, alice);
         assertTrue(admin.cluster().backups().heldBytes() > 0);
@@ -74,6 +78,7 @@ class P1BackupTest {
         List<String> names =
             alice.files().list("/demo").toList().stream().map(FileStatus::name).sorted().toList();
         assertEquals(FILES, names.size(), names::toString);
+        assertArrayEquals(content(1), Contents.read(admin.files(), "/lake/f"));
         assertSound(admin);
         assertTrue(subjects(admin).contains("restore"), () -> "health does not say it");
         writeAgain(alice);

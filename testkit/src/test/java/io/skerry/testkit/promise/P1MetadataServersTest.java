@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -43,11 +42,11 @@ class P1MetadataServersTest {
         Skerry alice = cluster.connect("alice")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
       Writer writer = new Writer(alice);
-      learn(cluster, cli, "m4", "far");
+      MetadataJoins.learn(cluster, cli, "m4", "far");
       assertEquals(FOUNDERS, votersOf(admin));
       answersNearby(cluster, "far");
       writer.awaitMore();
-      run(cli, "node", "voter", "m4");
+      cli.succeed("node", "voter", "m4");
       await().atMost(PATIENCE).until(() -> votersOf(admin).contains("m4"));
       assertEquals(List.of("m1", "m2", "m3", "m4"), votersOf(admin));
       writer.awaitMore();
@@ -127,34 +126,6 @@ class P1MetadataServersTest {
     }
   }
 
-  private static String run(CliRun cli, String... arguments) {
-    CliRun.Result result = cli.run(List.of(arguments));
-    assertEquals(0, result.exitCode(), () -> Arrays.toString(arguments) + ": " + result.err());
-    return result.out().strip();
-  }
-
-  private static void start(
-      LocalCluster cluster, CliRun cli, String name, String site, String... more) {
-    String token = run(cli, "token", "create", "metadata", name, "--site", site);
-    List<String> arguments = new ArrayList<>(List.of("join", token));
-    arguments.addAll(cluster.newMetadataServer(name));
-    arguments.addAll(List.of(more));
-    run(cli, arguments.toArray(String[]::new));
-    cluster.restart(name);
-  }
-
-  /// A server without a vote joins.
-  private static void learn(LocalCluster cluster, CliRun cli, String name, String site) {
-    start(cluster, cli, name, site, "--learner");
-    await()
-        .atMost(PATIENCE)
-        .until(
-            () ->
-                run(cli, "node", "list")
-                    .lines()
-                    .anyMatch(line -> line.startsWith(name + ' ') && line.contains(" learner")));
-  }
-
   /// Clients at its site are answered there, if they allow answers of an age.
   private static void answersNearby(LocalCluster cluster, String site) throws IOException {
     ClientConfig config =
@@ -175,7 +146,7 @@ class P1MetadataServersTest {
   }
 
   private static void join(LocalCluster cluster, CliRun cli, String name) throws IOException {
-    start(cluster, cli, name, "a");
+    MetadataJoins.start(cluster, cli, name, "a");
     try (Skerry admin = cluster.connect("admin")) {
       await()
           .atMost(PATIENCE)
@@ -185,7 +156,7 @@ class P1MetadataServersTest {
   }
 
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
-    run(cli, "node", "remove", name);
+    cli.succeed("node", "remove", name);
     ServerProcess gone = cluster.server(name);
     await().atMost(PATIENCE).until(() -> !gone.alive());
     assertTrue(gone.logTail().contains("was removed from the cluster"), gone::logTail);

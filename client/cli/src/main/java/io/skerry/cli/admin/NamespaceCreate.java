@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --copies 2 --min-copies 1",
       "  skerry --as admin namespace create films --owner alice --compression none",
+      "  skerry --as admin namespace create lake --owner alice --own-group",
       "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
     })
 public final class NamespaceCreate implements Callable<Integer> {
@@ -57,6 +58,9 @@ public final class NamespaceCreate implements Callable<Integer> {
       description = "Compress contents: zstd (default), or none.")
   private String compression = "";
 
+  @Option(names = "--own-group", description = "Make a metadata group for it alone, for ever.")
+  private boolean ownGroup;
+
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
@@ -77,7 +81,8 @@ public final class NamespaceCreate implements Callable<Integer> {
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
             .withCopies(copies, minCopies)
-            .withSites(sites());
+            .withSites(sites())
+            .withOwnGroup(ownGroup);
     NamespaceSpec sized =
         inline.isEmpty() ? plain : plain.withInline(NamespaceInline.bytes(inline));
     NamespaceSpec spec =

@@ -59,7 +59,8 @@ public final class NamespaceShow implements Callable<Integer> {
     terminal.line("old contents:   " + NamespaceCoding.words(found) + coded);
     terminal.line("quota:          " + NamespaceQuota.words(found));
     terminal.line("trash:          " + NamespaceTrash.words(found));
-    terminal.line("metadata group: " + found.metadataGroup());
+    terminal.line(
+        "metadata group: " + NamespaceVoters.words(cluster.describe(), found.metadataGroup()));
     terminal.line("home:           " + NamespaceHome.words(found));
     terminal.line(
         lost < 1

@@ -16,6 +16,7 @@ import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
+import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
@@ -49,7 +50,23 @@ public final class PolicyCalls {
             .mutateCluster(
                 "namespace " + spec.name(),
                 ClusterServiceGrpc.getCreateNamespaceMethod(),
-                id -> CreateNamespaceRequest.newBuilder().setId(id).setNamespace(namespace).build())
+                id ->
+                    CreateNamespaceRequest.newBuilder()
+                        .setId(id)
+                        .setNamespace(namespace)
+                        .setOwnGroup(spec.ownGroup())
+                        .build())
+            .getNamespace());
+  }
+
+  public NamespaceStatus setVoters(String namespace, List<String> voters) throws SkerryException {
+    SetVotersRequest template =
+        SetVotersRequest.newBuilder().setNamespace(namespace).addAllVoters(voters).build();
+    return ClusterTranslation.namespace(
+        calls
+            .administer(
+                ClusterServiceGrpc.getSetVotersMethod(),
+                id -> template.toBuilder().setId(id).build())
             .getNamespace());
   }
 
