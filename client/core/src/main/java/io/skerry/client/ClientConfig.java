@@ -13,6 +13,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// How one client reaches its cluster and how much it may use.
 ///
@@ -32,6 +33,8 @@ import java.util.Optional;
 /// @param contentCache keeps what was read of files, for the next time; empty: nothing is kept
 /// @param leaderHints remembers leaders between processes, so that the first call goes right
 /// @param login renews the certificate of who acts by an access token; empty for everybody else
+/// @param followerReads whether a metadata server at the client's site is asked though no age is
+///   allowed
 public record ClientConfig(
     String cluster,
     List<String> servers,
@@ -44,7 +47,8 @@ public record ClientConfig(
     Duration metadataStaleness,
     Optional<ContentCache> contentCache,
     LeaderHints leaderHints,
-    Optional<TokenLogin> login) {
+    Optional<TokenLogin> login,
+    boolean followerReads) {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int PARALLELISM = 4;
   private static final long MEMORY_BYTES = 64L << 20;
@@ -77,6 +81,9 @@ public record ClientConfig(
               + " is neither 0 nor at least "
               + METADATA_CACHE_BYTES_MIN);
     }
+    if (followerReads && metadataCacheBytes == 0) {
+      throw new IllegalArgumentException("followerReads needs metadataCacheBytes");
+    }
     if (metadataStaleness.isNegative()
         || metadataStaleness.compareTo(METADATA_STALENESS_MAX) > 0
         || (!metadataStaleness.isZero() && metadataCacheBytes == 0)) {
@@ -104,26 +111,15 @@ public record ClientConfig(
         Duration.ZERO,
         Optional.empty(),
         LeaderHints.inMemory(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /// The defaults for a program that acts by an access token. Its certificates are renewed while it
   /// runs.
   public static ClientConfig ofToken(TokenLogin login) {
-    ClientConfig config = of(login.cluster(), login.servers(), login.tls());
-    return new ClientConfig(
-        config.cluster,
-        config.servers,
-        config.tls,
-        config.site,
-        config.callTimeout,
-        config.parallelism,
-        config.memoryBytes,
-        config.metadataCacheBytes,
-        config.metadataStaleness,
-        config.contentCache,
-        config.leaderHints,
-        Optional.of(login));
+    return of(login.cluster(), login.servers(), login.tls())
+        .with(it -> it.login = Optional.of(login));
   }
 
   /// The defaults for the identity in a folder: certificate.pem, key.pem and authority.pem, as
@@ -157,151 +153,87 @@ public record ClientConfig(
 
   /// Asks these metadata servers.
   public ClientConfig withServers(List<String> value) {
-    return new ClientConfig(
-        cluster,
-        value,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.servers = value);
   }
 
   public ClientConfig withSite(String value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        value,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.site = value);
   }
 
   public ClientConfig withCallTimeout(Duration value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        value,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.callTimeout = value);
   }
 
   public ClientConfig withParallelism(int value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        value,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.parallelism = value);
   }
 
   public ClientConfig withMemoryBytes(long value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        value,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.memoryBytes = value);
   }
 
   /// Keeps answers about names, attributes and contents in memory where the service allows it.
   public ClientConfig withMetadataCacheBytes(long value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        value,
-        metadataStaleness,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.metadataCacheBytes = value);
   }
 
   /// Takes answers of at most this age, from that memory even where the service does not vouch for
   /// them, and from a metadata server at the client's own site though the leader is elsewhere. What
   /// this client has changed itself it sees at once.
   public ClientConfig withMetadataStaleness(Duration value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        value,
-        contentCache,
-        leaderHints,
-        login);
+    return with(it -> it.metadataStaleness = value);
   }
 
   /// Keeps what is read of files on this machine, so that it need not come over the network again.
   public ClientConfig withContentCache(ContentCache value) {
-    return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        Optional.of(value),
-        leaderHints,
-        login);
+    return with(it -> it.contentCache = Optional.of(value));
   }
 
   public ClientConfig withLeaderHints(LeaderHints value) {
+    return with(it -> it.leaderHints = value);
+  }
+
+  /// Has stats, listings and opens answered by a metadata server at the client's own site, as new
+  /// as the leader's: that server asks the leader how far its log is, and waits until it has as
+  /// much. It spares the leader the work and the long line the answer, not the round trip; such
+  /// answers are not kept in memory.
+  public ClientConfig withFollowerReads(boolean value) {
+    return with(it -> it.followerReads = value);
+  }
+
+  private ClientConfig with(Consumer<Draft> change) {
+    Draft it = new Draft();
+    change.accept(it);
     return new ClientConfig(
-        cluster,
-        servers,
-        tls,
-        site,
-        callTimeout,
-        parallelism,
-        memoryBytes,
-        metadataCacheBytes,
-        metadataStaleness,
-        contentCache,
-        value,
-        login);
+        it.cluster,
+        it.servers,
+        it.tls,
+        it.site,
+        it.callTimeout,
+        it.parallelism,
+        it.memoryBytes,
+        it.metadataCacheBytes,
+        it.metadataStaleness,
+        it.contentCache,
+        it.leaderHints,
+        it.login,
+        it.followerReads);
+  }
+
+  /// The same values while some are changed.
+  private final class Draft {
+    private String cluster = cluster();
+    private List<String> servers = servers();
+    private MutualTls tls = tls();
+    private String site = site();
+    private Duration callTimeout = callTimeout();
+    private int parallelism = parallelism();
+    private long memoryBytes = memoryBytes();
+    private long metadataCacheBytes = metadataCacheBytes();
+    private Duration metadataStaleness = metadataStaleness();
+    private Optional<ContentCache> contentCache = contentCache();
+    private LeaderHints leaderHints = leaderHints();
+    private Optional<TokenLogin> login = login();
+    private boolean followerReads = followerReads();
   }
 }

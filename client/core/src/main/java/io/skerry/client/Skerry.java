@@ -43,16 +43,7 @@ public final class Skerry implements AutoCloseable {
         new MetadataRouter(channels, config.servers(), config.leaderHints(), config.callTimeout());
     boolean keeps = config.metadataCacheBytes() > 0;
     sessions = new Sessions(router, keeps);
-    delegations =
-        keeps
-            ? Optional.of(
-                new Delegations(
-                    config.metadataCacheBytes(),
-                    config.metadataStaleness(),
-                    config.site(),
-                    router,
-                    sessions))
-            : Optional.empty();
+    delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
     nodes = new StorageNodes(channels, config.site());
     MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
     AdminCalls admin = new AdminCalls(calls);

@@ -26,10 +26,12 @@ class HistoryUnderFaultsTest {
   private static final int DATA_GROUP = 1;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  private static final Mix CHANGING = new Mix(NameRun.OPERATIONS, 150, 600, 0, 0);
+  private static final Mix CHANGING =
+      new Mix(NameRun.OPERATIONS, 150, 600, 0, 0, List.of("a", "b", "c"));
 
   /// What is changed is not kept in memory before it has been left alone for a second.
-  private static final Mix KEEPING = new Mix(8 * NameRun.OPERATIONS, 3_000, 2, 8 << 20, 10_000_000);
+  private static final Mix KEEPING =
+      new Mix(8 * NameRun.OPERATIONS, 3_000, 2, 8 << 20, 10_000_000, List.of());
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -37,20 +39,20 @@ class HistoryUnderFaultsTest {
   @Test
   void oneOrderExplainsWhatClientsSawWhileServersFailed(LocalCluster cluster, TestReporter reporter)
       throws Exception {
-    check(cluster, reporter, CHANGING);
+    assertTrue(check(cluster, reporter, CHANGING).fromFollowers() > 0);
   }
 
   @Test
   void oneOrderExplainsWhatClientsSawThatAnswerFromMemory(
       LocalCluster cluster, TestReporter reporter) throws Exception {
-    long fromMemory = check(cluster, reporter, KEEPING);
+    long fromMemory = check(cluster, reporter, KEEPING).fromMemory();
     assertTrue(fromMemory > KEEPING.operations() / 10, () -> "from memory: " + fromMemory);
   }
 
-  private long check(LocalCluster cluster, TestReporter reporter, Mix mix) throws Exception {
+  private NameRun check(LocalCluster cluster, TestReporter reporter, Mix mix) throws Exception {
     NameRun run = new NameRun(cluster, mix, directory);
     run.check(reporter, (number, random) -> disturb(cluster, run, number, random));
-    return run.fromMemory();
+    return run;
   }
 
   private static void disturb(

@@ -42,7 +42,8 @@ class HistoryUnderPartitionsTest {
                   network.enter(server);
                   clocks.give(server);
                 })) {
-      NameRun run = new NameRun(cluster, new Mix(NameRun.OPERATIONS, 150, 600, 0, 0), directory);
+      NameRun run =
+          new NameRun(cluster, new Mix(NameRun.OPERATIONS, 150, 600, 0, 0, List.of()), directory);
       run.check(
           reporter,
           (number, random) -> {

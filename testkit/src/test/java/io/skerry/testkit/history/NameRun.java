@@ -47,8 +47,14 @@ final class NameRun {
   /// @param changesPerMille how many of them change something
   /// @param cacheBytes what clients may keep answers in
   /// @param pauseNanos of each client between two calls
+  /// @param followerSites at each stands a client that asks the server there, whoever leads
   record Mix(
-      int operations, int inDirectory, int changesPerMille, long cacheBytes, long pauseNanos) {}
+      int operations,
+      int inDirectory,
+      int changesPerMille,
+      long cacheBytes,
+      long pauseNanos,
+      List<String> followerSites) {}
 
   /// Who disturbs the servers.
   interface Fault {
@@ -63,6 +69,7 @@ final class NameRun {
   private final Path directory;
   private final AtomicInteger next = new AtomicInteger();
   private final LongAdder fromMemory = new LongAdder();
+  private final LongAdder fromFollowers = new LongAdder();
   private final List<List<Event<NameOperation, NameResult>>> histories = new ArrayList<>();
 
   /// @param directory where histories that no order explains are kept
@@ -75,6 +82,10 @@ final class NameRun {
   /// How many calls clients answered from memory.
   long fromMemory() {
     return fromMemory.sum();
+  }
+
+  long fromFollowers() {
+    return fromFollowers.sum();
   }
 
   /// Waits until clients have begun so many more calls, or are done.
@@ -191,9 +202,18 @@ final class NameRun {
     }
   }
 
+  private ClientConfig config(int client) {
+    ClientConfig usual = cluster.config("alice", "a").withCallTimeout(CALL);
+    return client < mix.followerSites().size()
+        ? usual
+            .withSite(mix.followerSites().get(client))
+            .withMetadataCacheBytes(1 << 20)
+            .withFollowerReads(true)
+        : usual.withMetadataCacheBytes(mix.cacheBytes());
+  }
+
   private void client(int number, SplittableRandom random) {
-    ClientConfig config = cluster.config("alice", "a").withCallTimeout(CALL);
-    try (Skerry skerry = Skerry.connect(config.withMetadataCacheBytes(mix.cacheBytes()))) {
+    try (Skerry skerry = Skerry.connect(config(number))) {
       NameClient client = new NameClient(number, skerry.files(), random, mix.changesPerMille());
       for (int i = next.getAndIncrement(); i < mix.operations(); i = next.getAndIncrement()) {
         int at = i / mix.inDirectory();
@@ -201,6 +221,7 @@ final class NameRun {
         event.ifPresent(e -> add(histories.get(at), e));
         LockSupport.parkNanos(mix.pauseNanos());
       }
+      fromFollowers.add(skerry.metadataCache().nearby());
       fromMemory.add(skerry.metadataCache().hits());
     }
   }

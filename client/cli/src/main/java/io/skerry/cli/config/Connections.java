@@ -53,7 +53,7 @@ public final class Connections {
       config = config.withContentCache(new ContentCache(directory, contentCacheBytes));
     }
     if (metadataCacheBytes == 0) {
-      config = config.withMetadataStaleness(Duration.ZERO);
+      config = config.withMetadataStaleness(Duration.ZERO).withFollowerReads(false);
     }
     return connect(config.withMetadataCacheBytes(metadataCacheBytes));
   }

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 public record ClientFile(Path path, Optional<Yaml> content) {
   private static final String METADATA_CACHE = "metadataCacheMegabytes";
   private static final String METADATA_STALENESS = "metadataStalenessSeconds";
+  private static final String FOLLOWER_READS = "followerReads";
   private static final String CONTENT_CACHE = "contentCacheMegabytes";
   private static final String CONTENT_DIRECTORY = "contentCacheDirectory";
 
@@ -70,6 +71,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
                 "identity",
                 METADATA_CACHE,
                 METADATA_STALENESS,
+                FOLLOWER_READS,
                 CONTENT_CACHE,
                 CONTENT_DIRECTORY);
     List<String> servers = cluster.texts("servers");
@@ -117,11 +119,13 @@ public record ClientFile(Path path, Optional<Yaml> content) {
               + "\" must be between 0 and "
               + ClientConfig.METADATA_STALENESS_MAX.toSeconds());
     }
-    if (seconds > 0 && megabytes == 0) {
+    boolean followers = cluster.flag(FOLLOWER_READS);
+    if ((followers || seconds > 0) && megabytes == 0) {
+      String key = followers ? FOLLOWER_READS : METADATA_STALENESS;
       throw new ConfigurationException(
-          cluster.where() + ": \"" + METADATA_STALENESS + "\" needs \"" + METADATA_CACHE + '"');
+          cluster.where() + ": \"" + key + "\" needs \"" + METADATA_CACHE + '"');
     }
-    return new Profile.KeptMetadata((long) megabytes << 20, Duration.ofSeconds(seconds));
+    return new Profile.KeptMetadata((long) megabytes << 20, Duration.ofSeconds(seconds), followers);
   }
 
   /// The identities that may be used at this profile, by their plain names.

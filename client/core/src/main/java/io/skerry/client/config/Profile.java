@@ -33,8 +33,9 @@ public record Profile(
   ///
   /// @param cacheBytes memory for those that the service lets it keep; 0: none
   /// @param staleness how old they may be even so
-  public record KeptMetadata(long cacheBytes, Duration staleness) {
-    static final KeptMetadata NOTHING = new KeptMetadata(0, Duration.ZERO);
+  /// @param followerReads whether a server at the own site is asked in any case
+  public record KeptMetadata(long cacheBytes, Duration staleness, boolean followerReads) {
+    static final KeptMetadata NOTHING = new KeptMetadata(0, Duration.ZERO, false);
   }
 
   public Profile {
@@ -76,7 +77,8 @@ public record Profile(
         ClientConfig.of(Identity.cluster(tls), servers, tls)
             .withLeaderHints(kept)
             .withMetadataCacheBytes(metadata.cacheBytes())
-            .withMetadataStaleness(metadata.staleness());
+            .withMetadataStaleness(metadata.staleness())
+            .withFollowerReads(metadata.followerReads());
     config = content.map(config::withContentCache).orElse(config);
     return site.map(config::withSite).orElse(config);
   }

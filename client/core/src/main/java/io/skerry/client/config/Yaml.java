@@ -127,4 +127,12 @@ public record Yaml(String where, Map<String, Object> values) {
     }
     return sections;
   }
+
+  /// False if it is missing.
+  public boolean flag(String key) {
+    if (values.getOrDefault(key, false) instanceof Boolean set) {
+      return set;
+    }
+    throw new ConfigurationException(where + ": \"" + key + "\" must be true or false");
+  }
 }

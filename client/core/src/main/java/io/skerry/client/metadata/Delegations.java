@@ -2,6 +2,7 @@ package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
 import io.skerry.client.AnswerKeeper;
+import io.skerry.client.ClientConfig;
 import io.skerry.client.transport.ElapsedTime;
 import io.skerry.client.transport.Timers;
 import io.skerry.proto.rpc.Delegated;
@@ -36,15 +37,12 @@ public final class Delegations implements AutoCloseable {
   private final Map<String, Scope> scopes = new ConcurrentHashMap<>();
   private volatile Optional<AnswerKeeper> keeper = Optional.empty();
 
-  /// @param bytesMax of memory for each namespace in use
-  /// @param staleness how old an answer may be that is not delegated; zero: none is given
-  /// @param site where the client stands; empty: not said
-  public Delegations(
-      long bytesMax, Duration staleness, String site, MetadataRouter router, Sessions sessions) {
-    this.bytesMax = bytesMax;
+  public Delegations(ClientConfig config, MetadataRouter router, Sessions sessions) {
+    this.bytesMax = config.metadataCacheBytes();
     // An answer from near by may have half that age when it comes, and is kept for the other half.
-    this.staleness = site.isEmpty() ? staleness : staleness.dividedBy(2);
-    this.near = new NearReads(site, this.staleness, router);
+    this.staleness = config.metadataStaleness().dividedBy(config.site().isEmpty() ? 1 : 2);
+    boolean followers = config.followerReads() || !staleness.isZero();
+    this.near = new NearReads(followers ? config.site() : "", staleness, router);
     this.router = router;
     this.sessions = sessions;
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Questions to a metadata server at the client's own site, for an application that allows answers
-/// to be a little old (ADR 0047). Rows that are asked for are never older than what a server has
-/// told the client before.
+/// to be a little old, or asks for followers (ADR 0047). Rows that are asked for are never older
+/// than what a server has told the client before.
 final class NearReads {
   /// A server near by that does not answer so soon costs more than it spares.
   private static final long ATTEMPT_MILLIS = 1_000;
@@ -36,7 +36,7 @@ final class NearReads {
   private record Known(String server, Optional<Long> leaderNanos) {}
 
   /// @param site where the client stands; empty: nowhere, and nobody is near
-  /// @param staleness how old answers may be; zero: every question goes to the leader
+  /// @param staleness how old answers may be; zero: they are as new as the leader's
   NearReads(String site, Duration staleness, MetadataRouter router) {
     this.site = site;
     this.stalenessMillis = (int) staleness.toMillis();
@@ -45,7 +45,7 @@ final class NearReads {
 
   /// Whom to ask; empty: the leader, who stands here himself, or nobody does.
   Optional<String> server(String scope) {
-    if (stalenessMillis == 0 || site.isEmpty()) {
+    if (site.isEmpty()) {
       return Optional.empty();
     }
     List<String> near = router.serversAt(site);
