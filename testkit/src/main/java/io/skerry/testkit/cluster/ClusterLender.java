@@ -1,5 +1,9 @@
 package io.skerry.testkit.cluster;
 
+import static org.awaitility.Awaitility.await;
+
+import io.skerry.client.Skerry;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -9,6 +13,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class ClusterLender implements ParameterResolver {
   /// A new leader takes every file as open for so long; what is deleted meanwhile still counts.
   private static final int HOLD_MILLIS = 5_000;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private static final ExtensionContext.Namespace OURS =
       ExtensionContext.Namespace.create(ClusterLender.class);
@@ -34,6 +40,23 @@ final class ClusterLender implements ParameterResolver {
         .withSetting("holdMillis", HOLD_MILLIS);
   }
 
+  /// One that the last class has started again may still be on its way: with the next kill there
+  /// would be no majority.
+  private static void awaitAllUp(LocalCluster cluster) {
+    long since = System.nanoTime();
+    try (Skerry admin = cluster.connect("admin")) {
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(
+              () -> {
+                Duration waited = Duration.ofNanos(System.nanoTime() - since);
+                return admin.cluster().describe().nodes().stream()
+                    .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0);
+              });
+    }
+  }
+
   private static final class Lent implements AutoCloseable {
     private final TemporaryCluster running;
     private Optional<Class<?>> borrower = Optional.empty();
@@ -45,6 +68,7 @@ final class ClusterLender implements ParameterResolver {
     LocalCluster to(Class<?> tests) {
       if (!borrower.equals(Optional.of(tests))) {
         running.cluster().tidy();
+        awaitAllUp(running.cluster());
         borrower = Optional.of(tests);
       }
       return running.cluster();
