@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.ContentSummary;
@@ -208,13 +209,20 @@ public final class SkerryFileSystem extends ClusterFileSystem {
     return new TreeSummary(cluster().connection()).of(reads(Operations.GET_CONTENT_SUMMARY, path));
   }
 
-  /// Of a namespace at once, of any other directory by counting.
+  /// Of a namespace or a directory with a quota at once, of any other by counting.
   @Override
   public QuotaUsage getQuotaUsage(Path path) throws IOException {
     String directory = reads(Operations.GET_CONTENT_SUMMARY, path);
-    return ClusterPaths.isNamespace(directory)
-        ? Space.usage(cluster().connection(), directory)
+    Optional<QuotaUsage> counted = Space.usage(cluster().connection(), directory);
+    return counted.isPresent()
+        ? counted.get()
         : new TreeSummary(cluster().connection()).of(directory);
+  }
+
+  /// For administrators.
+  @Override
+  public void setQuota(Path path, long names, long space) throws IOException {
+    Space.setQuota(cluster().connection(), located(path), names, space);
   }
 
   /// That of HDFS for equal content where `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, at the

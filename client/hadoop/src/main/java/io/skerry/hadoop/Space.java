@@ -1,8 +1,12 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.ClusterDescription;
+import io.skerry.client.DirectoryQuotaStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Links;
 import io.skerry.client.SpaceStatus;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.QuotaUsage;
 
@@ -29,17 +33,67 @@ final class Space {
     return status(capacity, free);
   }
 
-  /// What a namespace has and may have, as the service counts it. Space is that of all copies, as
-  /// HDFS has it.
-  static QuotaUsage usage(Connection connection, String path) throws IOException {
-    SpaceStatus space =
-        Failures.finding(() -> connection.files().space(ClusterPaths.namespace(path)));
-    return new QuotaUsage.Builder()
-        .fileAndDirectoryCount(space.inodes())
-        .spaceConsumed(space.contentBytes() * space.copies())
-        .quota(limit(space.quotaInodes()))
-        .spaceQuota(limit(space.quotaBytes() * space.copies()))
-        .build();
+  /// What a namespace or a directory with a quota has and may have, as the service counts it; empty
+  /// for anything else. Space is that of all copies, as HDFS has it.
+  static Optional<QuotaUsage> usage(Connection connection, String path) throws IOException {
+    String namespace = ClusterPaths.namespace(path);
+    if (namespace.isEmpty()) {
+      return Optional.empty();
+    }
+    int copies = Failures.finding(() -> connection.copies(namespace));
+    return Failures.finding(() -> counted(connection.files(), path))
+        .map(
+            it ->
+                new QuotaUsage.Builder()
+                    .fileAndDirectoryCount(it.inodes())
+                    .spaceConsumed(it.contentBytes() * copies)
+                    .quota(limit(it.quotaInodes()))
+                    .spaceQuota(limit(it.quotaBytes() * copies))
+                    .build());
+  }
+
+  private static Optional<DirectoryQuotaStatus> counted(FileSystem files, String path)
+      throws IOException {
+    long inode = files.stat(path, Links.FOLLOW).inode();
+    if (!ClusterPaths.isNamespace(path)) {
+      return files.quotas().find(path).filter(nearest -> nearest.inode() == inode);
+    }
+    SpaceStatus all = files.space(ClusterPaths.namespace(path));
+    return Optional.of(
+        new DirectoryQuotaStatus(
+            path, inode, all.contentBytes(), all.inodes(), all.quotaBytes(), all.quotaInodes()));
+  }
+
+  /// Limits a namespace or directory. As in HDFS, -1 lifts a limit and the largest number keeps it.
+  static void setQuota(Connection connection, String path, long names, long space)
+      throws IOException {
+    String namespace = ClusterPaths.namespace(path);
+    if (namespace.isEmpty()) {
+      throw new IOException("/: quotas are for namespaces and the directories in them");
+    }
+    Failures.doing(
+        () -> {
+          Optional<DirectoryQuotaStatus> now = counted(connection.files(), path);
+          long inodes = wanted(names, 1, now.map(DirectoryQuotaStatus::quotaInodes));
+          long bytes =
+              wanted(
+                  space, connection.copies(namespace), now.map(DirectoryQuotaStatus::quotaBytes));
+          if (ClusterPaths.isNamespace(path)) {
+            connection.skerry().cluster().setQuota(namespace, bytes, inodes);
+          } else {
+            connection.files().quotas().set(path, bytes, inodes);
+          }
+        });
+  }
+
+  private static long wanted(long quota, int copies, Optional<Long> present) {
+    if (quota == Long.MAX_VALUE) {
+      return present.orElse(0L);
+    }
+    if (quota != -1 && quota < copies) {
+      throw new IllegalArgumentException("a quota is " + copies + " at least, or -1, not " + quota);
+    }
+    return quota == -1 ? 0 : quota / copies;
   }
 
   /// Hadoop's sign for "no limit" is -1.

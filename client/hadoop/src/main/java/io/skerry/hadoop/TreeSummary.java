@@ -6,7 +6,6 @@ import io.skerry.client.Links;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
 import org.apache.hadoop.fs.ContentSummary;
-import org.apache.hadoop.fs.QuotaUsage;
 import org.apache.hadoop.security.AccessControlException;
 
 /// What is below a directory, summed up by the service. Symbolic links count as files as long as
@@ -40,9 +39,9 @@ final class TreeSummary {
             .spaceConsumed(space)
             .fileCount(fileCount)
             .directoryCount(directoryCount);
-    if (ClusterPaths.isNamespace(path)) {
-      QuotaUsage limits = Space.usage(connection, path);
-      summary.quota(limits.getQuota()).spaceQuota(limits.getSpaceQuota());
+    if (top.isDirectory()) {
+      Space.usage(connection, path)
+          .ifPresent(limits -> summary.quota(limits.getQuota()).spaceQuota(limits.getSpaceQuota()));
     }
     return summary.build();
   }

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.Skerry;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +22,7 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.BlockLocation;
+import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -297,19 +297,41 @@ final class FeaturesIT {
   void namespacesTellTheirQuotas() throws IOException {
     Path scratch = new Path("/scratch");
     assertEquals(-1, files.getQuotaUsage(scratch).getQuota());
-    Configuration ofAdmin = TestCluster.configuration(TestCluster.WHOLE);
-    ofAdmin.set("fs.skerry.identity", "admin");
-    try (Skerry admin =
-        Skerry.connect(new Settings(URI.create(TestCluster.WHOLE), ofAdmin).clientConfig())) {
-      admin.cluster().setQuota("scratch", 1L << 40, 1_000_000);
+    try (FileSystem admin = asAdmin()) {
+      admin.setQuota(scratch, 1_000_000, 3L << 40);
       QuotaUsage usage = files.getQuotaUsage(scratch);
       assertEquals(1_000_000, usage.getQuota());
       assertEquals(3L << 40, usage.getSpaceQuota(), "of all copies");
       assertTrue(usage.getFileAndDirectoryCount() > 0);
       assertEquals(1_000_000, files.getContentSummary(scratch).getQuota());
-      admin.cluster().setQuota("scratch", 0, 0);
+      admin.setQuota(scratch, -1, -1);
     }
     assertEquals(1, files.getQuotaUsage(FOLDER).getFileAndDirectoryCount());
+  }
+
+  @Test
+  void administratorsLimitDirectories() throws IOException {
+    Path project = new Path(FOLDER, "project");
+    Path two = new Path(project, "two");
+    files.mkdirs(new Path(project, "one"));
+    assertThrows(AccessControlException.class, () -> files.setQuota(project, 2, -1));
+    try (FileSystem admin = asAdmin()) {
+      admin.setQuota(project, 2, -1);
+      admin.setQuota(project, Long.MAX_VALUE, 3_000);
+      assertEquals(2, files.getQuotaUsage(project).getQuota());
+      assertEquals(3_000, files.getContentSummary(project).getSpaceQuota());
+      assertEquals(-1, files.getQuotaUsage(new Path(project, "one")).getQuota());
+      assertThrows(ClusterStorageCapacityExceededException.class, () -> files.mkdirs(two));
+      assertThrows(IllegalArgumentException.class, () -> admin.setQuota(project, -1, 0));
+      admin.setQuota(project, -1, -1);
+      assertTrue(files.mkdirs(two));
+    }
+  }
+
+  private static FileSystem asAdmin() throws IOException {
+    Configuration ofAdmin = TestCluster.configuration(TestCluster.WHOLE);
+    ofAdmin.set("fs.skerry.identity", "admin");
+    return FileSystem.newInstance(URI.create(TestCluster.WHOLE), ofAdmin);
   }
 
   @Test
