@@ -54,7 +54,7 @@ public final class Access {
       try {
         Permissions.requireRole(caller, namespace, needed);
       } catch (RejectedException e) {
-        throw new Failure(e.code(), String.valueOf(e.getMessage()));
+        throw Failure.unexamined(e.code(), String.valueOf(e.getMessage()));
       }
     }
 

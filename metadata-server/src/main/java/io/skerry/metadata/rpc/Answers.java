@@ -73,8 +73,7 @@ final class Answers {
   /// The error as the caller gets it.
   static StatusRuntimeException translate(RuntimeException thrown, String method) {
     if (thrown instanceof Failure failure) {
-      return ErrorTrailer.exception(
-          failure.code(), String.valueOf(failure.getMessage()), failure.leaderAddress());
+      return failure.sent();
     }
     if (thrown instanceof RefusedException refused) {
       return ErrorTrailer.exception(

@@ -30,17 +30,19 @@ public final class ErrorTrailer {
 
   /// The same with the address of the leader, for NOT_LEADER.
   public static StatusRuntimeException exception(ErrorCode code, String message, String leader) {
-    Metadata trailers = new Metadata();
-    trailers.put(
-        KEY,
-        ErrorDetail.newBuilder()
-            .setCode(code.number())
-            .setMessage(shortened(message, MESSAGE_MAX))
-            .setLeaderAddress(leader)
-            .build());
-    return Status.fromCode(code.status())
-        .withDescription(shortened(message, DESCRIPTION_MAX))
-        .asRuntimeException(trailers);
+    return of(code, message, ErrorDetail.newBuilder().setLeaderAddress(leader));
+  }
+
+  private static StatusRuntimeException of(
+      ErrorCode code, String message, ErrorDetail.Builder rest) {
+    return exception(
+        Status.fromCode(code.status()).withDescription(shortened(message, DESCRIPTION_MAX)),
+        rest.setCode(code.number()).setMessage(shortened(message, MESSAGE_MAX)).build());
+  }
+
+  /// A refusal that says nothing about earlier attempts of the same request.
+  public static StatusRuntimeException unexamined(ErrorCode code, String message) {
+    return of(code, message, ErrorDetail.newBuilder().setUnexamined(true));
   }
 
   /// Without its middle if it is too long: names stand at the beginning, the reason at the end.

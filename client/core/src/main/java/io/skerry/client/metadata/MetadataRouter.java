@@ -68,6 +68,7 @@ public final class MetadataRouter {
     while (true) {
       String server = search.next();
       Verdict verdict;
+      boolean unexamined;
       try {
         R reply = attempt(server, call, ATTEMPT_MILLIS << search.silences(server));
         remember(call.scope(), server);
@@ -78,20 +79,14 @@ public final class MetadataRouter {
         return reply;
       } catch (StatusRuntimeException e) {
         verdict = Verdict.of(e);
+        unexamined = Verdict.unexamined(e);
       }
       mayHaveRun |= verdict.mayHaveRun();
       servers.learn(verdict.servers());
       search.failed(server, verdict);
       if (verdict.next() == Next.GIVE_UP) {
         heardNanos.put(call.scope(), System.nanoTime());
-        if (call.mutation() && mayHaveRun && verdict.code() == ErrorCode.UNAUTHENTICATED) {
-          throw new CallFailedException(
-              ErrorCode.OUTCOME_UNKNOWN,
-              "An earlier attempt may have been made; a later one was refused: "
-                  + verdict.message(),
-              true);
-        }
-        throw new CallFailedException(verdict.code(), verdict.message(), mayHaveRun);
+        throw refusal(verdict, mayHaveRun, call.mutation() && unexamined);
       }
       if (verdict.next() == Next.OTHER_SERVER_ONCE && search.allHopeless()) {
         throw new CallFailedException(
@@ -107,6 +102,18 @@ public final class MetadataRouter {
         pause.take(call.deadline());
       }
     }
+  }
+
+  /// @param unexamined whether it is of a change whose earlier attempts the server has not looked
+  ///   for
+  private static CallFailedException refusal(
+      Verdict verdict, boolean mayHaveRun, boolean unexamined) {
+    return mayHaveRun && unexamined
+        ? new CallFailedException(
+            ErrorCode.OUTCOME_UNKNOWN,
+            "An earlier attempt may have been made; a later one was refused: " + verdict.message(),
+            true)
+        : new CallFailedException(verdict.code(), verdict.message(), mayHaveRun);
   }
 
   /// The server that has answered last for a scope.

@@ -46,6 +46,13 @@ record Verdict(
     return detail.isPresent() ? ofDetail(detail.get()) : ofTransport(failure);
   }
 
+  /// Whether the caller was turned away before anybody looked at his request: he has lost his
+  /// certificate or his role.
+  static boolean unexamined(Throwable failure) {
+    return of(failure).code() == ErrorCode.UNAUTHENTICATED
+        || ErrorTrailer.detail(failure).filter(ErrorDetail::getUnexamined).isPresent();
+  }
+
   private static Verdict ofDetail(ErrorDetail detail) {
     ErrorCode code = ErrorCode.ofNumber(detail.getCode());
     String message = detail.getMessage();

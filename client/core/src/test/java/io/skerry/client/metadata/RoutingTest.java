@@ -228,6 +228,24 @@ final class RoutingTest {
   }
 
   @Test
+  void p8ALostRoleSaysNothingAboutAnEarlierAttempt() {
+    Throwable noRole = ErrorTrailer.unexamined(ErrorCode.PERMISSION_DENIED, "no role");
+    assertEquals(ErrorCode.PERMISSION_DENIED, changeAfter(noRole));
+    assertEquals(ErrorCode.OUTCOME_UNKNOWN, changeAfter(lost(), noRole));
+    assertEquals(
+        ErrorCode.PERMISSION_DENIED, changeAfter(lost(), refused(ErrorCode.PERMISSION_DENIED)));
+  }
+
+  private ErrorCode changeAfter(Throwable... failures) {
+    List.of(failures).forEach(names::refuseNext);
+    try (Skerry skerry = Skerry.connect(config(server.address()))) {
+      return assertThrows(
+              SkerryException.class, () -> skerry.files().makeDirectory("/demo/d", 0755))
+          .errorCode();
+    }
+  }
+
+  @Test
   void sessionsAreRenewedWhileTheClientLivesAndEndedWithIt() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
