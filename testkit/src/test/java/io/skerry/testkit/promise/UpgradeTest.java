@@ -28,7 +28,7 @@ class UpgradeTest {
 
   @Test
   void theLevelRisesWithTheLastServerAndNeverFalls() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 1, 1, "256m");
+    ClusterSpec spec = new ClusterSpec(1, 0, 1, "256m");
     try (LocalCluster cluster =
             LocalCluster.start(spec, directory.resolve("cluster"), it -> it.environment(OLDER));
         Skerry admin = cluster.connect("admin")) {
@@ -36,6 +36,8 @@ class UpgradeTest {
       List<String> grant = List.of("namespace", "grant", "demo", "everybody", "reader");
       List<String> raise = List.of("upgrade", "--finalize");
 
+      cluster.addStorageNode();
+      cluster.awaitStorageNodesUp(1);
       upgrade(cluster, "m1");
       awaitLevels(admin, 1);
       assertRefused(cli.run(grant), "needs format level 2");

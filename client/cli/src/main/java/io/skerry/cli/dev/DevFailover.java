@@ -47,6 +47,11 @@ public final class DevFailover implements Callable<Integer> {
   @Option(names = "--threads", paramLabel = "N", description = "Threads of load (default: 8).")
   private int threads = 8;
 
+  @Option(
+      names = "--planned",
+      description = "Stop it in order (SIGTERM); time the longest pause between two successes.")
+  private boolean planned;
+
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
@@ -128,8 +133,10 @@ public final class DevFailover implements Callable<Integer> {
 
   private Outage kill(LocalCluster cluster, FailoverLoad load) throws IOException {
     ServerProcess leader = cluster.selected("leader:" + GROUP).getFirst();
+    load.reads().forgetPauses();
+    load.changes().forgetPauses();
     long killed = System.nanoTime();
-    if (!leader.signal("KILL")) {
+    if (!leader.signal(planned ? "TERM" : "KILL")) {
       throw Failure.of(leader.node().name() + ", the leader, cannot be killed");
     }
     // Until the signal arrives the old leader answers.
@@ -143,8 +150,8 @@ public final class DevFailover implements Callable<Integer> {
     Outage outage =
         new Outage(
             leader.node().name(),
-            load.reads().millisSince(killed),
-            load.changes().millisSince(killed));
+            planned ? load.reads().longestPauseMillis() : load.reads().millisSince(killed),
+            planned ? load.changes().longestPauseMillis() : load.changes().millisSince(killed));
     cluster.locked(() -> leader.start(shell));
     if (!json) {
       shell
@@ -152,7 +159,8 @@ public final class DevFailover implements Callable<Integer> {
           .step(
               String.format(
                   Locale.ROOT,
-                  "killed %s: reads again after %.0f ms, changes after %.0f ms",
+                  "%s %s: reads again after %.0f ms, changes after %.0f ms",
+                  planned ? "stopped" : "killed",
                   outage.leader(),
                   outage.readsMillis(),
                   outage.changesMillis()));

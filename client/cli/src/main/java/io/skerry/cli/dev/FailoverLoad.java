@@ -19,6 +19,17 @@ final class FailoverLoad implements AutoCloseable {
     private final AtomicLong successes = new AtomicLong();
     private final AtomicLong dead = new AtomicLong(NEVER);
     private final AtomicLong first = new AtomicLong(NEVER);
+    private final AtomicLong last = new AtomicLong(System.nanoTime());
+    private final AtomicLong longestPause = new AtomicLong();
+
+    void forgetPauses() {
+      longestPause.set(0);
+    }
+
+    /// Between two successes since then.
+    double longestPauseMillis() {
+      return longestPause.get() / 1e6;
+    }
 
     /// From now on the first success counts that is begun after this moment.
     void arm(long nanos) {
@@ -41,8 +52,10 @@ final class FailoverLoad implements AutoCloseable {
 
     private void count(long begun) {
       successes.incrementAndGet();
+      long now = System.nanoTime();
+      longestPause.accumulateAndGet(now - last.getAndAccumulate(now, Math::max), Math::max);
       if (begun > dead.get()) {
-        first.compareAndSet(NEVER, System.nanoTime());
+        first.compareAndSet(NEVER, now);
       }
     }
   }
