@@ -82,7 +82,11 @@ public final class GroupSteps {
     if (!replica.leading()) {
       return;
     }
-    for (Session session : leases.expired()) {
+    List<Session> expired;
+    try (View view = replica.appliedView()) {
+      expired = leases.expired(replica.term(), view);
+    }
+    for (Session session : expired) {
       if (!leases.ends(session)) {
         continue; // its client is back
       }

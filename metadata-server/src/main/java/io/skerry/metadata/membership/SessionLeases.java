@@ -1,73 +1,134 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.model.Session;
-import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/// The leases of one group's sessions, in the leader's memory only. A session that this leader sees
-/// for the first time has one full lease.
+/// The leases of one group's sessions, in the leader's memory only. One that is idle and has no
+/// locks, so that nobody waits for its end, rests: it lasts much longer (ADR 0075). A session that
+/// this leader sees for the first time has a full lease, and rests if it may.
 public final class SessionLeases {
-  /// In place of the time: the session is being ended, and is not renewed any more.
-  private static final long ENDING = Long.MIN_VALUE;
+  /// A session that rests lasts for so many leases, and is renewed after so many.
+  private static final int RESTING_LEASES = 15;
 
-  private final GroupReplica replica;
+  private static final int SILENT_LEASES = 10;
+
+  /// Between two looks at all sessions, for each of them: a look takes a few microseconds.
+  private static final long PAUSE_NANOS = 500_000;
+
   private final Duration lease;
-  private final Map<Long, Long> renewedAtNanos = new ConcurrentHashMap<>();
+  private final LongSupplier nanoClock;
+  private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
 
   /// The term that the times are of. Answers of an earlier one may still come when it is over.
   private long term = -1;
 
-  public SessionLeases(GroupReplica replica, Duration lease) {
-    this.replica = replica;
+  private long nextLookNanos;
+
+  private enum State {
+    AWAKE,
+    RESTING,
+    /// It is being ended, and is not renewed any more.
+    ENDING
+  }
+
+  private record Heard(long nanos, State state) {}
+
+  SessionLeases(Duration lease, LongSupplier nanoClock) {
     this.lease = lease;
-    replica.onFollowing(renewedAtNanos::clear);
+    this.nanoClock = nanoClock;
+    this.nextLookNanos = nanoClock.getAsLong();
+  }
+
+  /// Those of every group of this server.
+  public static PerGroup<SessionLeases> of(Groups groups, int leaseMillis) {
+    return new PerGroup<>(
+        groups,
+        replica -> {
+          SessionLeases leases =
+              new SessionLeases(Duration.ofMillis(leaseMillis), System::nanoTime);
+          replica.onFollowing(leases.heard::clear);
+          return leases;
+        });
   }
 
   public int leaseMillis() {
     return (int) lease.toMillis();
   }
 
+  /// For how long the client of a resting session is silent.
+  public int restMillis() {
+    return SILENT_LEASES * leaseMillis();
+  }
+
+  /// Whether nobody would wait for the end of a session. One without a name is over already.
+  public static boolean mayRest(Session session) {
+    return session.locks() == 0 && !session.principal().isEmpty();
+  }
+
   /// The session's client has been heard of.
   ///
   /// @return whether that was in time
   public boolean renew(long session) {
-    long now = System.nanoTime();
-    return renewedAtNanos.merge(session, now, (old, fresh) -> old == ENDING ? old : fresh)
-        != ENDING;
+    return note(session, State.AWAKE);
+  }
+
+  /// The same, and it is told to be silent.
+  public boolean rest(long session) {
+    return note(session, State.RESTING);
+  }
+
+  private boolean note(long session, State state) {
+    Heard now = new Heard(nanoClock.getAsLong(), state);
+    return heard
+            .merge(session, now, (old, fresh) -> old.state() == State.ENDING ? old : fresh)
+            .state()
+        != State.ENDING;
   }
 
   /// Whether a session that had run out is still to be ended; it cannot be renewed from now on.
   boolean ends(Session session) {
-    long now = System.nanoTime();
-    return renewedAtNanos.merge(session.id(), now, (old, fresh) -> ranOut(old, now) ? ENDING : old)
-        == ENDING;
+    long now = nanoClock.getAsLong();
+    Heard last =
+        heard.computeIfPresent(
+            session.id(), (id, old) -> ranOut(old, now) ? new Heard(now, State.ENDING) : old);
+    return last != null && last.state() == State.ENDING;
   }
 
-  private boolean ranOut(long renewed, long now) {
-    return renewed == ENDING || now - renewed > lease.toNanos();
+  private boolean ranOut(Heard last, long now) {
+    return switch (last.state()) {
+      case AWAKE -> now - last.nanos() > lease.toNanos();
+      case RESTING -> now - last.nanos() > RESTING_LEASES * lease.toNanos();
+      case ENDING -> true;
+    };
   }
 
   /// Forgets what has ended and answers the sessions whose lease has run out. One thread.
-  List<Session> expired() {
-    if (term != replica.term()) {
-      renewedAtNanos.clear();
-      term = replica.term();
+  List<Session> expired(long inTerm, StateReader rows) {
+    long now = nanoClock.getAsLong();
+    if (term != inTerm) {
+      heard.clear();
+      term = inTerm;
+    } else if (now - nextLookNanos < 0) {
+      return List.of();
     }
-    long now = System.nanoTime();
-    List<Session> sessions;
-    try (View view = replica.appliedView()) {
-      sessions = view.scan(Session.all(), Integer.MAX_VALUE);
-    }
-    renewedAtNanos
-        .keySet()
-        .retainAll(sessions.stream().map(Session::id).collect(Collectors.toSet()));
-    return sessions.stream()
-        .filter(session -> ranOut(renewedAtNanos.computeIfAbsent(session.id(), first -> now), now))
-        .toList();
+    List<Session> sessions = rows.scan(Session.all(), Integer.MAX_VALUE);
+    nextLookNanos = now + PAUSE_NANOS * sessions.size();
+    heard.keySet().retainAll(sessions.stream().map(Session::id).collect(Collectors.toSet()));
+    return sessions.stream().filter(session -> ranOut(seen(session, now), now)).toList();
+  }
+
+  /// A lock may show here before the renewal that comes with it.
+  private Heard seen(Session session, long now) {
+    Heard first = new Heard(now, mayRest(session) ? State.RESTING : State.AWAKE);
+    return heard.merge(
+        session.id(),
+        first,
+        (old, fresh) -> old.state() == State.RESTING && fresh.state() == State.AWAKE ? fresh : old);
   }
 }

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.DelegateReply;
@@ -22,7 +23,9 @@ import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import java.util.Optional;
 
 /// Leases of clients over the wire. Renewing writes nothing.
 public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
@@ -85,27 +88,30 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   @Override
   public void renewSession(
       RenewSessionRequest request, StreamObserver<RenewSessionReply> observer) {
-    Answers.send(
-        observer,
-        "RenewSession",
-        () -> {
-          GroupReplica replica = access.leader(request.getGroup());
-          Caller caller = access.caller();
-          boolean own =
-              calls.readApplied(
-                  replica,
-                  view ->
-                      view.get(Session.key(request.getSession()))
-                          .filter(session -> session.principal().equals(caller.principal()))
-                          .isPresent());
-          if (!own || !mutations.leases(replica).renew(request.getSession())) {
-            throw new Failure(
-                ErrorCode.SESSION_LOST, "session " + request.getSession() + " has ended");
-          }
-          return RenewSessionReply.newBuilder()
-              .setLeaseMillis(mutations.leases(replica).leaseMillis())
-              .build();
-        });
+    Answers.send(observer, "RenewSession", () -> renew(request));
+  }
+
+  private RenewSessionReply renew(RenewSessionRequest request) {
+    GroupReplica replica = access.leader(request.getGroup());
+    Caller caller = access.caller();
+    long id = request.getSession();
+    Optional<Session> own =
+        calls
+            .readApplied(replica, view -> view.get(Session.key(id)))
+            .filter(session -> session.principal().equals(caller.principal()));
+    // A leader of an older version would end it.
+    boolean rests =
+        request.getIdle()
+            && own.filter(SessionLeases::mayRest).isPresent()
+            && access.rows().formatLevel() >= FormatLevel.SECOND;
+    SessionLeases leases = mutations.leases(replica);
+    if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
+      throw new Failure(ErrorCode.SESSION_LOST, "session " + id + " has ended");
+    }
+    return RenewSessionReply.newBuilder()
+        .setLeaseMillis(leases.leaseMillis())
+        .setRestMillis(rests ? leases.restMillis() : 0)
+        .build();
   }
 
   @Override

@@ -143,8 +143,7 @@ public final class MetadataServer implements AutoCloseable {
 
     gate.know(watch.peers());
     Adoption adoption = new Adoption();
-    Duration lease = Duration.ofMillis(config.timing().sessionLeaseMillis());
-    PerGroup<SessionLeases> leases = new PerGroup<>(groups, it -> new SessionLeases(it, lease));
+    var leases = SessionLeases.of(groups, config.timing().sessionLeaseMillis());
     LeaderDuties duties = startDuties(watch, leases, material, keys);
     PerGroup<VoterSteps> steps = duties.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);

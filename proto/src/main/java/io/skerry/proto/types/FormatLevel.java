@@ -7,7 +7,7 @@ public final class FormatLevel {
   public static final int FIRST = 1;
 
   /// Roles and sites of namespaces, metadata groups that are made later or have voters of their
-  /// own.
+  /// own, sessions that rest.
   public static final int SECOND = 2;
 
   /// The highest that this version has.

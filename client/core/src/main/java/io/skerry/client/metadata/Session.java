@@ -1,10 +1,11 @@
 package io.skerry.client.metadata;
 
-import io.skerry.client.transport.ElapsedTime;
+import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// A lease with one metadata group and its request numbers. The server keeps the outcome of a
 /// number until it learns, from `answeredBelow` of a later request, that the caller has it.
@@ -18,31 +19,54 @@ final class Session {
   private final int leaseMillis;
   private final Semaphore places = new Semaphore(OUTSTANDING_MAX);
   private final TreeSet<Long> outstanding = new TreeSet<>();
+  private final LongSupplier nanoClock;
   private long last;
 
-  /// When a renewal that was answered was sent, by {@link ElapsedTime}.
-  private volatile long renewedNanos;
+  /// When a renewal that was answered was sent.
+  private long renewedNanos;
 
   private volatile boolean over;
 
+  /// When a mutation was answered last.
+  private long usedNanos;
+
+  /// For so long after the last renewal the service expects no other one; 0 from the next mutation
+  /// on.
+  private long restNanos;
+
   /// @param askedNanos when it was asked for
-  Session(String scope, long id, int group, int leaseMillis, long askedNanos) {
+  Session(String scope, OpenSessionReply opened, long askedNanos, LongSupplier nanoClock) {
     this.scope = scope;
-    this.id = id;
-    this.group = group;
-    this.leaseMillis = leaseMillis;
+    this.id = opened.getSession();
+    this.group = opened.getGroup();
+    this.leaseMillis = opened.getLeaseMillis();
+    this.nanoClock = nanoClock;
     this.renewedNanos = askedNanos;
+    this.usedNanos = askedNanos;
   }
 
   /// The service has answered a renewal that was sent then.
-  void renewed(long sentNanos) {
+  ///
+  /// @param restMillis that it grants; void if something has been changed meanwhile
+  synchronized void renewed(long sentNanos, int restMillis) {
     renewedNanos = sentNanos;
+    restNanos = idle(sentNanos) ? TimeUnit.MILLISECONDS.toNanos(restMillis) : 0;
+  }
+
+  /// Whether nothing has been changed since a lease before that moment.
+  synchronized boolean idle(long nanos) {
+    return outstanding.isEmpty() && nanos - usedNanos >= TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+  }
+
+  /// Whether it needs no renewal now.
+  synchronized boolean rests() {
+    return nanoClock.getAsLong() - renewedNanos < restNanos;
   }
 
   /// Whether what the session has may be relied on: half its lease is left.
-  boolean trusted() {
-    long silent = ElapsedTime.nanos() - renewedNanos;
-    return !over && silent < TimeUnit.MILLISECONDS.toNanos(leaseMillis) / 2;
+  synchronized boolean trusted() {
+    long silent = nanoClock.getAsLong() - renewedNanos;
+    return !over && silent < restNanos + TimeUnit.MILLISECONDS.toNanos(leaseMillis) / 2;
   }
 
   /// The service does not know it any more.
@@ -73,7 +97,10 @@ final class Session {
   /// A number for one mutation; {@link #answered} must follow.
   RequestId begin() {
     places.acquireUninterruptibly();
-    synchronized (outstanding) {
+    synchronized (this) {
+      // The usual lease again, from now or from the end of the rest.
+      renewedNanos += Math.min(restNanos, nanoClock.getAsLong() - renewedNanos);
+      restNanos = 0;
       last++;
       outstanding.add(last);
       return RequestId.newBuilder()
@@ -86,7 +113,8 @@ final class Session {
 
   /// The caller has its answer, or was told that none will come: the number is never sent again.
   void answered(RequestId request) {
-    synchronized (outstanding) {
+    synchronized (this) {
+      usedNanos = nanoClock.getAsLong();
       outstanding.remove(request.getNumber());
     }
     places.release();

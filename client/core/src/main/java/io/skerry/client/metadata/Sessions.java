@@ -8,6 +8,7 @@ import io.skerry.client.transport.Timers;
 import io.skerry.proto.rpc.EndSessionRequest;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -238,8 +239,7 @@ public final class Sessions implements AutoCloseable {
                   /* mutation= */ false,
                   deadline));
       router.learn(reply.getServers());
-      Session opened =
-          new Session(scope, reply.getSession(), reply.getGroup(), reply.getLeaseMillis(), asked);
+      Session opened = new Session(scope, reply, asked, ElapsedTime::nanos);
       live.put(scope, opened);
       keepAlive(opened);
       return opened;
@@ -263,7 +263,9 @@ public final class Sessions implements AutoCloseable {
     }
     try {
       long millis = session.leaseMillis() / RENEWALS_IN_LEASE;
-      callRenew(session, Deadline.after(millis, TimeUnit.MILLISECONDS));
+      if (!session.rests()) {
+        callRenew(session, Deadline.after(millis, TimeUnit.MILLISECONDS));
+      }
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.SESSION_LOST) {
         // The next mutation opens another one; chunks of this one are refused at their commit.
@@ -279,17 +281,19 @@ public final class Sessions implements AutoCloseable {
 
   private void callRenew(Session session, Deadline deadline) throws CallFailedException {
     long sent = ElapsedTime.nanos();
-    router.call(
-        new RoutedCall<>(
-            session.scope(),
-            SessionServiceGrpc.getRenewSessionMethod(),
-            RenewSessionRequest.newBuilder()
-                .setGroup(session.group())
-                .setSession(session.id())
-                .build(),
-            /* mutation= */ false,
-            deadline));
-    session.renewed(sent);
+    RenewSessionReply reply =
+        router.call(
+            new RoutedCall<>(
+                session.scope(),
+                SessionServiceGrpc.getRenewSessionMethod(),
+                RenewSessionRequest.newBuilder()
+                    .setIdle(session.idle(sent))
+                    .setGroup(session.group())
+                    .setSession(session.id())
+                    .build(),
+                /* mutation= */ false,
+                deadline));
+    session.renewed(sent, reply.getRestMillis());
   }
 
   /// Ends the session in a scope, if there is one; if it is not told in time it ends by itself.

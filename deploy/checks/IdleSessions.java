@@ -1,0 +1,45 @@
+import io.skerry.client.ClientConfig;
+import io.skerry.client.metadata.MetadataCalls;
+import io.skerry.client.metadata.MetadataRouter;
+import io.skerry.client.metadata.Sessions;
+import io.skerry.client.transport.Channels;
+import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.SessionServiceGrpc;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+
+/// For idle-sessions: `IDENTITY SERVER COUNT` opens sessions in /demo over one connection, says so,
+/// and lets the library keep them until the process is ended.
+final class IdleSessions {
+  private static final int OPENING_THREADS = 32;
+
+  public static void main(String[] arguments) throws Exception {
+    ClientConfig config = ClientConfig.ofIdentity(Path.of(arguments[0]), List.of(arguments[1]));
+    MetadataRouter router =
+        new MetadataRouter(
+            new Channels(config.tls()),
+            config.servers(),
+            config.leaderHints(),
+            config.callTimeout());
+    Callable<Object> open =
+        () ->
+            new MetadataCalls(router, new Sessions(router), Optional.empty())
+                .state(
+                    "demo",
+                    SessionServiceGrpc.getHoldFilesMethod(),
+                    id ->
+                        HoldFilesRequest.newBuilder().setNamespace("demo").setSession(id).build());
+    try (var threads = Executors.newFixedThreadPool(OPENING_THREADS)) {
+      for (var opened :
+          threads.invokeAll(Collections.nCopies(Integer.parseInt(arguments[2]), open))) {
+        opened.get();
+      }
+    }
+    System.out.println("open");
+    Thread.currentThread().join();
+  }
+}
