@@ -118,6 +118,11 @@ public final class NodeLedger {
     return known.isPresent();
   }
 
+  /// What a metadata server has told is over.
+  public void voterStopped(String name) {
+    voterReports.remove(name);
+  }
+
   /// Silence after which a storage node counts as lost.
   Duration nodeOut() {
     return nodeOut;

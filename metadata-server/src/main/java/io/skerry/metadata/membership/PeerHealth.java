@@ -31,6 +31,13 @@ final class PeerHealth {
         problems.add(leaving(voter));
       } else if (!voter.up()) {
         problems.add(down(voter, goingOn(rows, voter.peer(), up, voters.size())));
+      } else if (voter.report().isEmpty()) {
+        problems.add(
+            new HealthCheck.Problem(
+                subject(voter),
+                "stopped, or not heard of by this leader yet",
+                "",
+                "stop no other one until it is back"));
       } else {
         addJoining(rows, voter, problems);
       }

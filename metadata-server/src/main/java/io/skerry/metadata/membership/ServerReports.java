@@ -8,11 +8,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tells the leader of group 0 every second how this metadata server is, and does what follows from
 /// the answer. A server that is no voter yet becomes one this way, and one that was removed learns
 /// of it, since no leader sends either of them anything.
-public final class ServerReports {
+public final class ServerReports implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerReports.class);
+
   private final Groups groups;
   private final NodeLedger ledger;
   private final LeaderClock clock;
@@ -37,8 +41,14 @@ public final class ServerReports {
   /// @param member whether the leader has counted this server to the cluster before
   /// @param keys master keys that it has
   /// @param damage what is wrong with its rows; empty if nothing is known
+  /// @param stopping whether it is the last one
   public record Report(
-      Node.Space disk, boolean keyFits, boolean member, KeysHeld keys, String damage) {}
+      Node.Space disk,
+      boolean keyFits,
+      boolean member,
+      KeysHeld keys,
+      String damage,
+      boolean stopping) {}
 
   /// What it answers.
   public sealed interface Answer {
@@ -113,7 +123,7 @@ public final class ServerReports {
     this.self = self;
   }
 
-  void step() throws Exception {
+  synchronized void step() throws Exception {
     GroupReplica root = groups.root();
     if (ended) {
       return;
@@ -143,7 +153,24 @@ public final class ServerReports {
   }
 
   private Report report(GroupReplica root) {
-    return new Report(root.disk(), keyFits, member, self.keys(), self.damage());
+    return new Report(root.disk(), keyFits, member, self.keys(), self.damage(), ended);
+  }
+
+  /// Says that this server stops, so that nobody takes the next one down in the belief that it
+  /// runs.
+  @Override
+  public synchronized void close() {
+    GroupReplica root = groups.root();
+    Optional<String> leader =
+        root.leaderAddress().filter(it -> !ended && !it.equals(self.address()));
+    ended = true;
+    try {
+      if (leader.isPresent()) {
+        line.report(leader.get(), report(root));
+      }
+    } catch (Exception e) {
+      LOG.debug("the leader will notice the silence", e);
+    }
   }
 
   private void follow(Answer answer, String leader) {

@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
 /// This server's replica of one group: takes commands while it leads, answers reads, follows
 /// otherwise.
 public final class GroupReplica implements AutoCloseable {
+  /// For [#handOver]: the voter that has most of the log.
+  public static final String FURTHEST = PeerId.ANY_PEER.toString();
+
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(1);

@@ -111,6 +111,7 @@ public final class LeaderLine implements ServerReports.Line {
         .setAddress(self.address())
         .setJoinAddress(self.joinAddress())
         .setLearner(self.learner())
+        .setStopping(report.stopping())
         .setKeyFits(report.keyFits())
         .setStarting(!report.member())
         .setCapacityBytes(report.disk().capacityBytes())

@@ -44,6 +44,10 @@ final class PeerCalls {
     if (known.isPresent() && !known.get().present()) {
       return reply.setRemoved(true).build();
     }
+    if (request.getStopping()) {
+      leader.ledger().voterStopped(request.getName());
+      return reply.build();
+    }
     if (newcomer(request.getName())) {
       if (!request.getKeyFits()) {
         return reply.setKeyCheck(keyCheck()).build();

@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.KeyRing;
+import io.skerry.metadata.membership.Abdication;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.BalanceMonitor;
 import io.skerry.metadata.membership.Convergences;
@@ -149,7 +150,7 @@ public final class MetadataServer implements AutoCloseable {
     LeaderClock leaderClock = new LeaderClock(clock);
     OwnReports own = own(watch, keys, tls, told);
     duties.startReports(
-        reports(watch, leaderClock, transport, own), () -> disk.exhausted().ifPresent(told));
+        keep(reports(watch, leaderClock, transport, own)), () -> disk.exhausted().ifPresent(told));
     Access access = new Access(groups, watch.directory(), adoption);
     GroupCalls calls = calls(readers);
     Mutations mutations = new Mutations(calls, leases, clock);
@@ -164,6 +165,7 @@ public final class MetadataServer implements AutoCloseable {
     keepServer(ports.join(config.joinListen(), List.of(load, new Origin()), join.bindService()));
     openStatus(
         groups, health, keep(new Metrics(groups, watch.convergences(), grants, load, steps)));
+    keep(new Abdication(groups, own.address()));
   }
 
   private GroupCalls calls(Executor readers) {

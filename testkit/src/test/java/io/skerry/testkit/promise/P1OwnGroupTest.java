@@ -37,7 +37,9 @@ class P1OwnGroupTest {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
 
       // Two miss it: one finds the group when it is back, the other fetches its chunks.
-      cluster.kill("m3");
+      cluster.stop("m3");
+      String problems = admin.cluster().health().problems().toString();
+      assertTrue(problems.contains("metadata server m3"), "known at once: " + problems);
       cluster.stop("s3");
       cli.succeed("namespace", "create", "lake", "--own-group");
       Contents.write(admin.files(), "/lake/first", CONTENT);

@@ -6,7 +6,6 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import java.io.IOException;
@@ -83,10 +82,10 @@ public final class DevFailover implements Callable<Integer> {
       FailoverLoad load = new FailoverLoad(user.files(), path.path(), threads);
       try (load) {
         for (int i = 0; i < tries; i++) {
-          awaitWell(cluster, admin, load);
+          awaitWell(admin, load);
           outages.add(kill(cluster, load));
         }
-        awaitWell(cluster, admin, load);
+        awaitWell(admin, load);
       } finally {
         user.files().deleteTree(path.path());
       }
@@ -96,39 +95,22 @@ public final class DevFailover implements Callable<Integer> {
     return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  /// Every server follows, nothing is wrong, and the load goes its way.
-  private static void awaitWell(LocalCluster cluster, Skerry admin, FailoverLoad load) {
+  /// Every server is back, nothing is wrong, and then the load goes its way for a while.
+  private static void awaitWell(Skerry admin, FailoverLoad load) {
+    Deadline deadline = new Deadline(RECOVERY, "a healthy cluster after a failover");
+    deadline.await(
+        () -> admin.cluster().health().problems().isEmpty() && heardLately(admin), () -> {});
     long reads = load.reads().successes() + SUCCESSES_BETWEEN;
     long changes = load.changes().successes() + SUCCESSES_BETWEEN;
-    new Deadline(RECOVERY, "a healthy cluster after a failover")
-        .await(
-            () ->
-                load.reads().successes() > reads
-                    && load.changes().successes() > changes
-                    && admin.cluster().health().problems().isEmpty()
-                    && allFollow(cluster, admin),
-            () -> {});
+    deadline.await(
+        () -> load.reads().successes() > reads && load.changes().successes() > changes, () -> {});
   }
 
-  /// Whether every metadata server has applied what one of them has now.
-  private static boolean allFollow(LocalCluster cluster, Skerry admin) throws SkerryException {
-    long wanted = applied(admin);
-    for (String server : cluster.metadataServers()) {
-      try (Skerry only = cluster.admin(List.of(server), ADMIN_CALL)) {
-        if (applied(only) < wanted) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
-  private static long applied(Skerry asked) throws SkerryException {
-    return asked.cluster().describe().groups().stream()
-        .filter(group -> group.group() == GROUP)
-        .mapToLong(ClusterDescription.MetadataGroup::appliedIndex)
-        .findFirst()
-        .orElse(Long.MAX_VALUE);
+  /// One that was killed counts as up for the rest of its lease.
+  private static boolean heardLately(Skerry admin) throws SkerryException {
+    return admin.cluster().describe().nodes().stream()
+        .filter(node -> node.role().equals("metadata"))
+        .allMatch(node -> node.lastSeenAgo().toSeconds() < 1);
   }
 
   private Outage kill(LocalCluster cluster, FailoverLoad load) throws IOException {

@@ -1,0 +1,64 @@
+package io.skerry.metadata.membership;
+
+import io.skerry.metadata.raft.GroupReplica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+
+/// What a server that stops does first: it lets others lead while it can still bring them the last
+/// entries, vote for them, and tell clients where to go.
+public final class Abdication implements AutoCloseable {
+  /// After as long, an election would have done the same.
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final String self;
+  private final List<GroupReplica> replicas = new CopyOnWriteArrayList<>();
+
+  /// @param self address of this server
+  public Abdication(Groups groups, String self) {
+    this.self = self;
+    groups.prepare(replicas::add);
+  }
+
+  @Override
+  public void close() {
+    // Group 0 last: files do not wait for it.
+    List<GroupReplica> all = List.copyOf(replicas);
+    handOver(all.subList(1, all.size()));
+    handOver(all.subList(0, 1));
+  }
+
+  private void handOver(List<GroupReplica> groups) {
+    List<GroupReplica> changing = new ArrayList<>();
+    for (GroupReplica replica : groups) {
+      successor(replica)
+          .ifPresent(
+              address -> {
+                replica.handOver(address);
+                changing.add(replica);
+              });
+    }
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!changing.stream().allMatch(this::follows) && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+  }
+
+  /// None unless this server leads and a majority stays. The one who is furthest may be dead.
+  private Optional<String> successor(GroupReplica replica) {
+    List<String> others = replica.reachable().stream().filter(it -> !it.equals(self)).toList();
+    int voters = replica.members().size();
+    return others.size() <= voters / 2
+        ? Optional.empty()
+        : Optional.of(others.size() == voters - 1 ? GroupReplica.FURTHEST : others.getFirst());
+  }
+
+  private boolean follows(GroupReplica replica) {
+    return replica.leaderAddress().filter(leader -> !leader.equals(self)).isPresent();
+  }
+}
