@@ -10,7 +10,7 @@ import java.util.List;
 /// without the vote of one.
 ///
 /// @param up they answer
-/// @param voting they vote in group 0, and wherever else they shall
+/// @param voting they vote in group 0 and in the groups that have always had its voters
 public record Electorate(List<String> up, List<String> voting) {
   /// Every change waits for a majority of them.
   static final int VOTERS_MAX = 9;

@@ -120,7 +120,8 @@ public final class HealthCheck {
         problems.add(
             new Problem(
                 "group " + replica.group(),
-                "no leader is known: its namespaces can be neither read nor changed",
+                "no leader is known: its namespaces can be neither read nor changed, and no drain"
+                    + " or backup ends",
                 "it elects one as soon as a majority of its metadata servers answers",
                 "start the metadata servers that are down: skerry node list"));
       }

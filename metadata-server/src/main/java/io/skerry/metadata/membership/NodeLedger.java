@@ -10,9 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// What the leader of group 0 has heard of nodes since it leads. In memory only: a new leader
@@ -21,6 +23,8 @@ public final class NodeLedger {
   private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
   private final Map<String, Long> votersHeardNanos = new ConcurrentHashMap<>();
   private final Map<String, Report> voterReports = new ConcurrentHashMap<>();
+  private final Set<String> stopped = ConcurrentHashMap.newKeySet();
+  private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
   private final Duration lease;
   private final Duration nodeOut;
@@ -64,23 +68,34 @@ public final class NodeLedger {
     }
   }
 
+  /// @param rootTerm of group 0
   /// @param peers the metadata servers of the cluster now
   /// @param lease silence after which one of them counts as down
   /// @param nodeOut silence after which a storage node counts as lost
   /// @param absence how much longer a storage node may be silent all the same
   public NodeLedger(
-      Supplier<List<Peer>> peers, Duration lease, Duration nodeOut, IntFunction<Duration> absence) {
+      LongSupplier rootTerm,
+      Supplier<List<Peer>> peers,
+      Duration lease,
+      Duration nodeOut,
+      IntFunction<Duration> absence) {
+    this.rootTerm = rootTerm;
     this.peers = peers;
     this.lease = lease;
     this.nodeOut = nodeOut;
     this.absence = absence;
   }
 
-  /// This server leads group 0 from now on, in this term.
-  public void begin(long newTerm) {
+  /// Begins anew unless that was done in this term: what was heard before says nothing.
+  synchronized void begin() {
+    long newTerm = rootTerm.getAsLong();
+    if (newTerm == term) {
+      return;
+    }
     heard.clear();
     votersHeardNanos.clear();
     voterReports.clear();
+    stopped.clear();
     beginNanos = System.nanoTime();
     lastNewNodeNanos = beginNanos;
     term = newTerm;
@@ -109,10 +124,12 @@ public final class NodeLedger {
   ///
   /// @return whether there is one of this name
   public boolean voterReported(String name, Report report) {
+    begin();
     Optional<Peer> known = peers.get().stream().filter(it -> it.name().equals(name)).findFirst();
     known.ifPresent(
         peer -> {
           voterReports.put(name, report);
+          stopped.remove(name);
           voterHeard(peer.address());
         });
     return known.isPresent();
@@ -121,6 +138,12 @@ public final class NodeLedger {
   /// What a metadata server has told is over.
   public void voterStopped(String name) {
     voterReports.remove(name);
+    stopped.add(name);
+  }
+
+  /// Whether it is up and has not said that it stops.
+  public boolean running(Voter voter) {
+    return voter.up() && !stopped.contains(voter.name());
   }
 
   /// Silence after which a storage node counts as lost.
@@ -145,6 +168,7 @@ public final class NodeLedger {
 
   /// The metadata servers, by name.
   public List<Voter> voters() {
+    begin();
     List<Voter> seen = new ArrayList<>();
     for (Peer peer : peers.get()) {
       Duration silence = since(votersHeardNanos.getOrDefault(peer.address(), beginNanos));

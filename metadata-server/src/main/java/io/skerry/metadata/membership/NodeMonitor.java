@@ -113,7 +113,7 @@ public final class NodeMonitor {
     }
     boolean known = ledger.term() == root.term();
     if (!known) {
-      ledger.begin(root.term());
+      ledger.begin();
     }
     return known;
   }

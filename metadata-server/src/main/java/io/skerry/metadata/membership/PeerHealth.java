@@ -34,10 +34,7 @@ final class PeerHealth {
       } else if (voter.report().isEmpty()) {
         problems.add(
             new HealthCheck.Problem(
-                subject(voter),
-                "stopped, or not heard of by this leader yet",
-                "",
-                "stop no other one until it is back"));
+                subject(voter), "stopped, or not heard of by this leader yet", "", todo(voter)));
       } else {
         addJoining(rows, voter, problems);
       }
@@ -50,8 +47,12 @@ final class PeerHealth {
         subject(voter),
         "down, last heard of %d s ago".formatted(voter.silence().toSeconds()),
         doing,
-        "start it, or see why %s is not reached; if it is lost: skerry node remove %s --lost"
-            .formatted(voter.address(), voter.name()));
+        todo(voter));
+  }
+
+  private static String todo(NodeLedger.Voter silent) {
+    return "start it, or see why %s is not reached; if it is lost: skerry node remove %s --lost"
+        .formatted(silent.address(), silent.name());
   }
 
   private String goingOn(RootRows rows, Peer down, long up, int all) {

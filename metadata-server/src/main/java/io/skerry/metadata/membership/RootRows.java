@@ -209,7 +209,7 @@ public final class RootRows {
   }
 
   /// Whether a group was made later or has had voters of its own.
-  boolean special(int number) {
+  public boolean special(int number) {
     return metadataGroups.containsKey(number);
   }
 

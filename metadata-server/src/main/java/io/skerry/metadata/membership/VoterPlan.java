@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// @param now who is what
 /// @param wish who shall be what
 /// @param admitted those who may enter this group now
-/// @param kept voters that are not wanted but must stay for now
+/// @param kept members that are not wanted but must stay for now
 /// @param paused whom a step was tried with a moment ago, in vain
 record VoterPlan(
     String self,
@@ -78,7 +78,7 @@ record VoterPlan(
   }
 
   Step next() {
-    return first(now.learners(), address -> !wish.learners().contains(address))
+    return first(now.learners(), this::mayStopLearning)
         .<Step>map(Step.Dismiss::new)
         .or(() -> first(wish.voters(), this::mayEnter).map(Step.Add::new))
         .or(() -> first(wish.learners(), this::mayEnter).map(Step.Teach::new))
@@ -90,6 +90,11 @@ record VoterPlan(
         .filter(address -> which.test(address) && !paused.contains(address))
         .sorted()
         .findFirst();
+  }
+
+  private boolean mayStopLearning(String address) {
+    return wish.voters().contains(address)
+        || (!wish.learners().contains(address) && !kept.contains(address));
   }
 
   private boolean mayEnter(String address) {
@@ -126,6 +131,12 @@ record VoterPlan(
   private Step removal(String address) {
     if (paused.contains(address)) {
       return new Step.Wait("taking out " + address + " has just failed");
+    }
+    // One who stays in the cluster keeps his vote until there is somebody in his place.
+    if (wish.learners().contains(address)
+        && now.reachable().contains(address)
+        && now.voters().size() <= wish.voters().size()) {
+      return new Step.Wait("nobody votes in the place of " + address + " yet");
     }
     List<String> rest = now.voters().stream().filter(voter -> !voter.equals(address)).toList();
     long answering = rest.stream().filter(now.reachable()::contains).count();

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.VoterChange;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -214,7 +215,7 @@ public final class VoterSteps {
     VoterPlan.Wish wish = wish(rows, replica);
     GroupReplica root = groups.root();
     return replica.group() == root.group()
-        ? new VoterPlan(self, now, wish, everybody(wish), votersOfData(rows, voters), paused())
+        ? new VoterPlan(self, now, wish, everybody(wish), votersOfData(rows), paused())
         : new VoterPlan(self, now, wish, everybody(root), Set.of(), paused());
   }
 
@@ -249,11 +250,11 @@ public final class VoterSteps {
 
   /// Who votes in a data group though he shall not; whoever might, as long as that is not known
   /// here.
-  private Set<String> votersOfData(RootRows rows, List<String> voters) {
+  private Set<String> votersOfData(RootRows rows) {
     Set<String> kept = new HashSet<>();
     for (GroupReplica data : groups.data()) {
       Set<String> wanted = wish(rows, data).voters();
-      List<String> voting = data.has(self) ? data.members() : voters;
+      Collection<String> voting = data.has(self) ? data.members() : everybody(groups.root());
       voting.stream().filter(voter -> !wanted.contains(voter)).forEach(kept::add);
     }
     return kept;

@@ -44,11 +44,12 @@ final class PeerAdministration {
 
   Electorate seen() {
     List<String> up =
-        ledger.voters().stream().filter(NodeLedger.Voter::up).map(NodeLedger.Voter::name).toList();
+        ledger.voters().stream().filter(ledger::running).map(NodeLedger.Voter::name).toList();
     return new Electorate(up, votersEverywhere());
   }
 
-  /// Those that vote wherever they shall, as far as it is known here.
+  /// Those that vote in every group, as far as it is known here. Groups that may have voters of
+  /// their own see to their majorities themselves.
   private List<String> votersEverywhere() {
     return ledger.voters().stream()
         .map(NodeLedger.Voter::peer)
@@ -56,6 +57,7 @@ final class PeerAdministration {
             peer ->
                 peer.votes()
                     && access.groups().all().stream()
+                        .filter(group -> !access.rows().special(group.group()))
                         .allMatch(group -> access.rows().seated(peer, group)))
         .map(Peer::name)
         .toList();

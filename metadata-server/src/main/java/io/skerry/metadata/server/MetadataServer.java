@@ -29,6 +29,7 @@ import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.membership.VoterSteps;
 import io.skerry.metadata.placement.BalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
+import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rpc.Access;
 import io.skerry.metadata.rpc.AccessTokenHandlers;
@@ -259,7 +260,8 @@ public final class MetadataServer implements AutoCloseable {
     peers.follow(groups.root());
     Convergences convergences = keep(new Convergences(groups, clock));
     RowScrub scrub = RowScrub.of(groups, directory);
-    return new Watch(groups, directory, ledger(peers, directory), peers, convergences, scrub);
+    NodeLedger ledger = ledger(groups.root(), peers, directory);
+    return new Watch(groups, directory, ledger, peers, convergences, scrub);
   }
 
   private LeaderDuties startDuties(
@@ -298,8 +300,9 @@ public final class MetadataServer implements AutoCloseable {
         config.balance().percent(), config.balance().moves(), config.placementGroupsPerNode());
   }
 
-  private NodeLedger ledger(Peers peers, RootDirectory directory) {
+  private NodeLedger ledger(GroupReplica root, Peers peers, RootDirectory directory) {
     return new NodeLedger(
+        root::term,
         peers::present,
         Duration.ofMillis(config.timing().nodeLeaseMillis()),
         Duration.ofMillis(config.timing().nodeOutMillis()),

@@ -255,4 +255,21 @@ class VoterPlanTest {
       return List.copyOf(from).get(random.nextInt(from.size()));
     }
   }
+
+  @Test
+  void aGroupDoesNotShrinkWhileItsVotersMove() {
+    Wish wish = new Wish(Set.of("b:1", "c:1", "d:1"), Set.of("a:1"));
+    VoterPlan plan =
+        new VoterPlan("b:1", members(THREE, THREE), wish, wish.voters(), Set.of(), Set.of("d:1"));
+    assertInstanceOf(Step.Wait.class, plan.next());
+  }
+
+  @Test
+  void aLearnerWhoStillVotesElsewhereGoesOnLearning() {
+    Members now = new Members(THREE, List.of("d:1"), THREE);
+    Wish wish = voting(Set.copyOf(THREE));
+    assertInstanceOf(
+        Step.Rest.class,
+        new VoterPlan("a:1", now, wish, wish.voters(), Set.of("d:1"), Set.of()).next());
+  }
 }

@@ -45,11 +45,7 @@ class P1BackupTest {
       Path backup = directory.resolve("backup");
       try (Skerry alice = cluster.connect("alice");
           Skerry admin = cluster.connect("admin")) {
-        for (int i = 0; i < FILES; i++) {
-          Contents.write(alice.files(), path(i), content(i));
-        }
-        admin.cluster().createNamespace(NamespaceSpec.of("lake").withOwnGroup(true));
-        Contents.write(admin.files(), "/lake/f", content(1));
+        fill(alice, admin);
         SkerryException refused =
             assertThrows(
                 SkerryException.class, () -> alice.cluster().backups().create(backup, PATIENCE));
@@ -89,6 +85,15 @@ class P1BackupTest {
             .untilAsserted(() -> assertEquals(List.of(), subjects(admin)));
       }
     }
+  }
+
+  /// In a group of the beginning, and in one that was made later.
+  private static void fill(Skerry alice, Skerry admin) throws IOException {
+    for (int i = 0; i < FILES; i++) {
+      Contents.write(alice.files(), path(i), content(i));
+    }
+    admin.cluster().createNamespace(NamespaceSpec.of("lake").withOwnGroup(true));
+    Contents.write(admin.files(), "/lake/f", content(1));
   }
 
   private static String path(int i) {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "A change waits for a majority of them; all other servers follow as learners. It holds",
       "for all namespaces of its metadata group. With a majority at one site, changes made",
-      "there wait for no long line, and the group stands still without that site."
+      "there wait for no long line. But while a majority is away the group stands still, and",
+      "no drain or backup ends; if it is lost, all metadata must be restored from a backup."
     },
     footerHeading = "%nExamples:%n",
     footer = {
