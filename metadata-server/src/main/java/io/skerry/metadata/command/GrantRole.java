@@ -27,7 +27,9 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   public Outcome decide(Overlay state) throws RejectedException {
     Namespace namespace = Namespaces.named(state, name);
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
-    FormatLevels.require(state, FormatLevel.SECOND, "A role");
+    if (namespace.roles().equals(Roles.OPEN)) {
+      FormatLevels.require(state, FormatLevel.SECOND, "A role");
+    }
     Roles changed = changed(state, namespace);
     if (changed.users().size() + changed.groups().size() > GRANTS_MAX) {
       throw invalid("At most " + GRANTS_MAX + " have roles in a namespace; grant them to groups");

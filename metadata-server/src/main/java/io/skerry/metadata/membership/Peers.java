@@ -2,6 +2,7 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.types.FormatLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ public final class Peers {
   private final List<Peer> configured;
   private final RootDirectory directory;
   private volatile Set<String> removed = Set.of();
+  private volatile int formatLevel = FormatLevel.FIRST;
 
   /// @param configured as the configuration file has them
   public Peers(List<Peer> configured, RootDirectory directory) {
@@ -22,10 +24,16 @@ public final class Peers {
 
   /// Keeps what is asked at every message at hand.
   public void follow(GroupReplica root) {
-    root.onApplied(index -> keepRemoved());
+    root.onApplied(index -> keep());
   }
 
-  private void keepRemoved() {
+  /// What each of them must support.
+  public int formatLevel() {
+    return formatLevel;
+  }
+
+  private void keep() {
+    formatLevel = directory.current().formatLevel();
     List<Peer> gone =
         directory.current().peersEver().stream().filter(peer -> !peer.present()).toList();
     if (gone.size() != removed.size()) {

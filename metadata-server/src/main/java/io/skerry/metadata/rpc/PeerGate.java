@@ -8,15 +8,17 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.raft.transport.FormatHeader;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import java.util.Optional;
 
-/// Refuses Raft's messages of metadata servers that were removed, and tells callers who came to the
-/// wrong server where all of them are. Behind the {@link RoleGate}. Lets everything pass until it
-/// knows the servers.
+/// Refuses Raft's messages of metadata servers that were removed or are too old, and tells callers
+/// who came to the wrong server where all of them are. Behind the {@link RoleGate}. Lets everything
+/// pass until it knows the servers.
 public final class PeerGate implements ServerInterceptor {
   private volatile Optional<Peers> peers = Optional.empty();
 
@@ -35,17 +37,24 @@ public final class PeerGate implements ServerInterceptor {
     if (!RoleGate.RAFT_SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(new Hinted<>(call, known.get()), headers);
     }
-    Optional<PeerIdentity> caller = Optional.ofNullable(PeerIdentity.CALLER.get());
-    if (caller.filter(it -> known.get().removed(it.name())).isEmpty()) {
+    Optional<String> why = objection(known.get(), FormatHeader.of(headers));
+    if (why.isEmpty()) {
       return next.startCall(call, headers);
     }
-    StatusRuntimeException refusal =
-        ErrorTrailer.exception(
-            ErrorCode.ROLE_REFUSED,
-            "metadata server " + caller.get().name() + " was removed from the cluster");
+    StatusRuntimeException refusal = ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, why.get());
     Metadata trailers = refusal.getTrailers();
     call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
     return new ServerCall.Listener<>() {};
+  }
+
+  private static Optional<String> objection(Peers known, int supported) {
+    if (supported < known.formatLevel()) {
+      return Optional.of(FormatLevel.refusal(known.formatLevel(), supported));
+    }
+    return Optional.ofNullable(PeerIdentity.CALLER.get())
+        .map(PeerIdentity::name)
+        .filter(known::removed)
+        .map(name -> "metadata server " + name + " was removed from the cluster");
   }
 
   /// A call that may end by sending the caller elsewhere.

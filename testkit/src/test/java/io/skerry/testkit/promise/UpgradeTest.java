@@ -2,10 +2,20 @@ package io.skerry.testkit.promise;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.client.SkerryException;
 import io.skerry.client.UpgradeStatus;
+import io.skerry.client.transport.Channels;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.rpc.HealthRequest;
+import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -49,6 +59,7 @@ class UpgradeTest {
       assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
       assertEquals(0, cli.run(raise).exitCode());
       assertEquals(0, cli.run(grant).exitCode());
+      assertNoVoteWithoutALevel(cluster);
 
       for (String name : List.of("s1", "m1")) {
         cluster.kill(name);
@@ -56,6 +67,28 @@ class UpgradeTest {
         ServerProcess.Ended ended = cluster.server(name).startRefused();
         assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
       }
+    }
+  }
+
+  /// Versions from before there were levels do not keep themselves out.
+  private static void assertNoVoteWithoutALevel(LocalCluster cluster) throws SkerryException {
+    List<String> servers = cluster.metadataServers();
+    Path identity = cluster.server("m1").directory().resolve("conf");
+    var vote =
+        ClusterServiceGrpc.getHealthMethod().toBuilder()
+            .setFullMethodName(RoleGate.RAFT_SERVICE + "/RequestVote")
+            .build();
+    try (Channels channels = new Channels(ClientConfig.ofIdentity(identity, servers).tls())) {
+      var call =
+          channels
+              .metadata(servers.getFirst())
+              .channel()
+              .newCall(vote, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE));
+      Exception refusal =
+          assertThrows(
+              StatusRuntimeException.class,
+              () -> ClientCalls.blockingUnaryCall(call, HealthRequest.getDefaultInstance()));
+      assertTrue(refusal.toString().contains("install a newer version"), refusal::toString);
     }
   }
 

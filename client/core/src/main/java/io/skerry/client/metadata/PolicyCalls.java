@@ -3,6 +3,7 @@ package io.skerry.client.metadata;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.NamespaceStatus;
 import io.skerry.client.SkerryException;
+import io.skerry.client.UpgradeStatus;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -43,6 +44,10 @@ public final class PolicyCalls {
             .setMinCopies(spec.minCopies())
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());
+    if (spec.ownGroup()) {
+      // Fails at a server so old that it would pass over the wish.
+      UpgradeStatus unused = new AdminCalls(calls).upgrade();
+    }
     spec.inlineBytes().ifPresent(namespace::setInlineBytes);
     spec.compression().ifPresent(wanted -> namespace.setCompression(wanted.number()));
     return ClusterTranslation.namespace(

@@ -158,6 +158,7 @@ public final class RaftTransport implements AutoCloseable {
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             .disableRetry()
+            .intercept(FormatHeader.sender())
             .build();
     watch(endpoint, channel, ConnectivityState.IDLE);
     return channel;

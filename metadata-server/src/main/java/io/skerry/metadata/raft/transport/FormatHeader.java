@@ -1,0 +1,30 @@
+package io.skerry.metadata.raft.transport;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.skerry.proto.types.FormatLevel;
+import java.util.regex.Pattern;
+
+/// The format level that a metadata server supports, as it tells its peers with every call.
+public final class FormatHeader {
+  private static final Metadata.Key<String> KEY =
+      Metadata.Key.of("skerry-format-level", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Pattern LEVEL = Pattern.compile("[0-9]{1,9}");
+
+  private FormatHeader() {}
+
+  static ClientInterceptor sender() {
+    Metadata headers = new Metadata();
+    headers.put(KEY, Integer.toString(FormatLevel.supported()));
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  /// What a caller supports; the first level unless it names another.
+  public static int of(Metadata headers) {
+    String told = headers.get(KEY);
+    return told != null && LEVEL.matcher(told).matches()
+        ? Integer.parseInt(told)
+        : FormatLevel.FIRST;
+  }
+}
