@@ -3,11 +3,11 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /// The leases of one group's sessions, in the leader's memory only. One that is idle and has no
 /// locks, so that nobody waits for its end, rests: it lasts much longer (ADR 0075). A session that
@@ -18,8 +18,8 @@ public final class SessionLeases {
 
   private static final int SILENT_LEASES = 10;
 
-  /// Between two looks at all sessions, for each of them: a look takes a few microseconds.
-  private static final long PAUSE_NANOS = 500_000;
+  /// Between two readings of all rows, for each of them: reading one takes some microseconds.
+  private static final long PAUSE_NANOS = 10_000_000;
 
   private final Duration lease;
   private final LongSupplier nanoClock;
@@ -114,19 +114,31 @@ public final class SessionLeases {
     if (term != inTerm) {
       heard.clear();
       term = inTerm;
-    } else if (now - nextLookNanos < 0) {
-      return List.of();
+      nextLookNanos = now;
     }
-    List<Session> sessions = rows.scan(Session.all(), Integer.MAX_VALUE);
-    nextLookNanos = now + PAUSE_NANOS * sessions.size();
-    heard.keySet().retainAll(sessions.stream().map(Session::id).collect(Collectors.toSet()));
-    return sessions.stream().filter(session -> ranOut(seen(session, now), now)).toList();
+    if (now - nextLookNanos >= 0) {
+      compare(rows.scan(Session.all(), Integer.MAX_VALUE), now);
+    }
+    List<Session> expired = new ArrayList<>();
+    heard.forEach(
+        (id, last) -> {
+          if (ranOut(last, now)) {
+            rows.get(Session.key(id)).ifPresentOrElse(expired::add, () -> heard.remove(id));
+          }
+        });
+    return expired;
   }
 
-  /// A lock may show here before the renewal that comes with it.
-  private Heard seen(Session session, long now) {
+  /// Finds the sessions that this leader has not heard of, and those that rest with a lock: its
+  /// command may have overtaken the renewal, or its own renewal may be yet to come.
+  private void compare(List<Session> sessions, long now) {
+    nextLookNanos = now + Math.min(PAUSE_NANOS * sessions.size(), SILENT_LEASES * lease.toNanos());
+    sessions.forEach(session -> seen(session, now));
+  }
+
+  private void seen(Session session, long now) {
     Heard first = new Heard(now, mayRest(session) ? State.RESTING : State.AWAKE);
-    return heard.merge(
+    heard.merge(
         session.id(),
         first,
         (old, fresh) -> old.state() == State.RESTING && fresh.state() == State.AWAKE ? fresh : old);
