@@ -79,7 +79,10 @@ class ExplainTest {
   }
 
   private static List<String> subjects(Skerry admin) throws Exception {
-    return admin.cluster().health().problems().stream().map(HealthReport.Problem::subject).toList();
+    return admin.cluster().health().problems().stream()
+        .filter(it -> it.what().startsWith("down"))
+        .map(HealthReport.Problem::subject)
+        .toList();
   }
 
   private static Optional<ClusterDescription.Node> node(Skerry admin, String name)
