@@ -7,8 +7,10 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Raises the cluster's format level to what all of its servers support. It never falls again.
@@ -18,7 +20,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
   private static final int NAMED_MAX = 8;
 
   public FinalizeUpgrade {
-    supported = Map.copyOf(supported);
+    supported = Collections.unmodifiableMap(new TreeMap<>(supported));
   }
 
   @Override

@@ -14,12 +14,14 @@ import java.util.function.LongSupplier;
 /// this leader sees for the first time has a full lease, and rests if it may.
 public final class SessionLeases {
   /// A session that rests lasts for so many leases, and is renewed after so many.
-  private static final int RESTING_LEASES = 15;
+  private static final int RESTING_LEASES = 35;
 
-  private static final int SILENT_LEASES = 10;
+  private static final int SILENT_LEASES = 30;
 
   /// Between two readings of all rows, for each of them: reading one takes some microseconds.
   private static final long PAUSE_NANOS = 10_000_000;
+
+  private static final int PAUSE_LEASES_MAX = 5;
 
   private final Duration lease;
   private final LongSupplier nanoClock;
@@ -132,7 +134,8 @@ public final class SessionLeases {
   /// Finds the sessions that this leader has not heard of, and those that rest with a lock: its
   /// command may have overtaken the renewal, or its own renewal may be yet to come.
   private void compare(List<Session> sessions, long now) {
-    nextLookNanos = now + Math.min(PAUSE_NANOS * sessions.size(), SILENT_LEASES * lease.toNanos());
+    nextLookNanos =
+        now + Math.min(PAUSE_NANOS * sessions.size(), PAUSE_LEASES_MAX * lease.toNanos());
     sessions.forEach(session -> seen(session, now));
   }
 

@@ -73,7 +73,7 @@ class UpgradeTest {
   /// Versions from before there were levels do not keep themselves out.
   private static void assertNoVoteWithoutALevel(LocalCluster cluster) throws SkerryException {
     List<String> servers = cluster.metadataServers();
-    Path identity = cluster.server("m1").directory().resolve("conf");
+    Path identity = cluster.server("m1").directory().resolve("conf/tls");
     var vote =
         ClusterServiceGrpc.getHealthMethod().toBuilder()
             .setFullMethodName(RoleGate.RAFT_SERVICE + "/RequestVote")
