@@ -52,9 +52,7 @@ final class ClusterLender implements ParameterResolver {
               () -> {
                 Duration waited = Duration.ofNanos(System.nanoTime() - since);
                 return admin.cluster().describe().nodes().stream()
-                        .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
-                    && admin.cluster().health().problems().stream()
-                        .noneMatch(problem -> problem.subject().startsWith("metadata server "));
+                    .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0);
               });
     }
   }

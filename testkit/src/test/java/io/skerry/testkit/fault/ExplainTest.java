@@ -37,9 +37,7 @@ class ExplainTest {
         assertTrue(node(admin, name).filter(n -> n.state().equals("up")).isPresent(), name);
         assertTrue(cli.run(List.of("node", "list")).out().contains(name), name);
       }
-      // An election may come between any two commands.
-      List<String> all = List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice");
-      await().atMost(PATIENCE).untilAsserted(() -> explainsEverything(cli, all));
+      explainsEverything(cli, List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice"));
 
       String follower =
           List.of("m1", "m2", "m3").stream()
@@ -55,7 +53,14 @@ class ExplainTest {
           .ignoreExceptions()
           .until(() -> subjects(admin).containsAll(List.of(server, "storage node s1")));
 
-      await().atMost(PATIENCE).untilAsserted(() -> explainsProblems(cli, admin));
+      HealthReport report = admin.cluster().health();
+      assertEquals("degraded", report.status());
+      for (HealthReport.Problem problem : report.problems()) {
+        CliRun.Result result = cli.run(List.of("explain", problem.subject()));
+        assertEquals(0, result.exitCode(), result.err());
+        assertFalse(problem.todo().isEmpty(), problem.toString());
+        assertTrue(result.out().contains("you: " + problem.todo()), result.out());
+      }
       assertTrue(cli.run(List.of("explain", follower)).out().contains("you: start it"));
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());
@@ -85,16 +90,5 @@ class ExplainTest {
     return admin.cluster().describe().nodes().stream()
         .filter(node -> node.name().equals(name))
         .findFirst();
-  }
-
-  private static void explainsProblems(CliRun cli, Skerry admin) throws Exception {
-    HealthReport report = admin.cluster().health();
-    assertEquals("degraded", report.status());
-    for (HealthReport.Problem problem : report.problems()) {
-      CliRun.Result result = cli.run(List.of("explain", problem.subject()));
-      assertEquals(0, result.exitCode(), result.err());
-      assertFalse(problem.todo().isEmpty(), problem.toString());
-      assertTrue(result.out().contains("you: " + problem.todo()), result.out());
-    }
   }
 }
