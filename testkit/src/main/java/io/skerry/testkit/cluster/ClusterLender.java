@@ -52,7 +52,9 @@ final class ClusterLender implements ParameterResolver {
               () -> {
                 Duration waited = Duration.ofNanos(System.nanoTime() - since);
                 return admin.cluster().describe().nodes().stream()
-                    .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0);
+                        .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
+                    && admin.cluster().health().problems().stream()
+                        .noneMatch(problem -> problem.subject().startsWith("metadata server "));
               });
     }
   }

@@ -37,7 +37,9 @@ class ExplainTest {
         assertTrue(node(admin, name).filter(n -> n.state().equals("up")).isPresent(), name);
         assertTrue(cli.run(List.of("node", "list")).out().contains(name), name);
       }
-      explainsEverything(cli, List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice"));
+      // An election may come between any two commands.
+      List<String> all = List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice");
+      await().atMost(PATIENCE).untilAsserted(() -> explainsEverything(cli, all));
 
       String follower =
           List.of("m1", "m2", "m3").stream()
@@ -53,14 +55,7 @@ class ExplainTest {
           .ignoreExceptions()
           .until(() -> subjects(admin).containsAll(List.of(server, "storage node s1")));
 
-      HealthReport report = admin.cluster().health();
-      assertEquals("degraded", report.status());
-      for (HealthReport.Problem problem : report.problems()) {
-        CliRun.Result result = cli.run(List.of("explain", problem.subject()));
-        assertEquals(0, result.exitCode(), result.err());
-        assertFalse(problem.todo().isEmpty(), problem.toString());
-        assertTrue(result.out().contains("you: " + problem.todo()), result.out());
-      }
+      await().atMost(PATIENCE).untilAsserted(() -> explainsProblems(cli, admin));
       assertTrue(cli.run(List.of("explain", follower)).out().contains("you: start it"));
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());
@@ -90,5 +85,16 @@ class ExplainTest {
     return admin.cluster().describe().nodes().stream()
         .filter(node -> node.name().equals(name))
         .findFirst();
+  }
+
+  private static void explainsProblems(CliRun cli, Skerry admin) throws Exception {
+    HealthReport report = admin.cluster().health();
+    assertEquals("degraded", report.status());
+    for (HealthReport.Problem problem : report.problems()) {
+      CliRun.Result result = cli.run(List.of("explain", problem.subject()));
+      assertEquals(0, result.exitCode(), result.err());
+      assertFalse(problem.todo().isEmpty(), problem.toString());
+      assertTrue(result.out().contains("you: " + problem.todo()), result.out());
+    }
   }
 }

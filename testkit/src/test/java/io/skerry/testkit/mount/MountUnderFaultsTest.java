@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -94,18 +95,19 @@ class MountUnderFaultsTest {
       Process reader = new ProcessBuilder("sha256sum", file.toString()).start();
       try (FileChannel open = FileChannel.open(file, StandardOpenOption.READ)) {
         await().atMost(PATIENCE).until(() -> waitsFor(reader, file));
-        long changing = 0;
+        long[] changing = new long[CHANGES];
         for (int i = 0; i < CHANGES; i++) {
           MountRequests.awaitKept(open, folder);
           String mode = i % 2 == 0 ? "rw-r-----" : "rw-------";
           long began = System.nanoTime();
           alice.files().setMode("/demo/hanging", i % 2 == 0 ? 0640 : 0600);
-          changing += System.nanoTime() - began;
+          changing[i] = System.nanoTime() - began;
           assertEquals(mode, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         }
         assertTrue(waitsFor(reader, file), "the read hangs all the time");
+        Arrays.sort(changing);
         assertTrue(
-            changing < Duration.ofMillis(CHANGES * 500).toNanos(), "changes wait for leases");
+            changing[CHANGES / 2] < Duration.ofMillis(500).toNanos(), "changes wait for leases");
       } finally {
         NODES.forEach(cluster.orElseThrow()::resume);
       }

@@ -1,5 +1,6 @@
 package io.skerry.testkit.promise;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -55,6 +56,10 @@ class FailoverTest {
 
       most.forEach(cluster::restart);
       cluster.awaitLeader(1);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> alice.files().exists("/demo"));
       alice.files().makeDirectory("/demo/y", 0755);
       assertTrue(alice.files().exists("/demo/y"));
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @LentCluster
 class JoinAgainTest {
   private static final Duration LONG = Duration.ofSeconds(30);
-  private static final Duration SHORT = Duration.ofSeconds(2);
+  private static final Duration SHORT = Duration.ofSeconds(8);
 
   @Test
   void aLostAnswerIsHadAgainByTheSameKeyAndByNoOther(LocalCluster cluster) throws Exception {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,17 @@ class PausedJobsTest {
   private static final int FILES = 8;
   private static final int BYTES = 100_000; // too large to be kept with the metadata
 
+  /// Alone at its site, and so in every placement group.
+  private static final String NODE = "s2";
+
   @TempDir Path directory;
+
+  @AfterEach
+  void resume(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().pauseJob("repair", Duration.ZERO);
+    }
+  }
 
   @Test
   void missingCopiesAreNotMadeWhileRepairIsPaused(LocalCluster cluster) throws Exception {
@@ -35,10 +46,10 @@ class PausedJobsTest {
       assertTrue(cli.run(List.of("job", "list")).out().contains("paused for 60 min"));
       assertTrue(cli.run(List.of("explain", "repair")).out().contains("skerry job resume repair"));
 
-      cluster.kill("s1");
+      cluster.kill(NODE);
       write(alice, "without");
-      assertTrue(admin.cluster().health().debts() > 0);
-      cluster.restart("s1");
+      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() > 0);
+      cluster.restart(NODE);
       alice.files().deleteTreeForGood("/demo/before");
       // Both travel with the same answers: it does what it is told, and is told of no copies.
       await().atMost(PATIENCE).until(() -> metric(cluster, "deleted") > 0);
@@ -57,7 +68,7 @@ class PausedJobsTest {
   }
 
   private static double metric(LocalCluster cluster, String what) {
-    return StatusPages.metric(cluster, "s1", "skerry_storage_chunks_" + what);
+    return StatusPages.metric(cluster, NODE, "skerry_storage_chunks_" + what);
   }
 
   private static void write(Skerry alice, String name) throws IOException {
