@@ -196,7 +196,7 @@ public record ClientConfig(
   /// Has stats, listings and opens answered by a metadata server at the client's own site, as new
   /// as the leader's: that server asks the leader how far its log is, and waits until it has as
   /// much. It spares the leader the work and the long line the answer, not the round trip; such
-  /// answers are not kept in memory.
+  /// answers are not kept in memory. Without a site, or a server there, the leader is asked.
   public ClientConfig withFollowerReads(boolean value) {
     return with(it -> it.followerReads = value);
   }

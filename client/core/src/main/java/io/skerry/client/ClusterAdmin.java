@@ -273,7 +273,7 @@ public final class ClusterAdmin {
     return calls.upgrade();
   }
 
-  /// Raises the cluster to the newest format level, for good: older versions start no more. Refused
+  /// Raises the cluster to the newest format level, for good: older versions are kept out. Refused
   /// with `NOT_PERMITTED` unless every server answers and supports it.
   public UpgradeStatus finalizeUpgrade() throws SkerryException {
     return calls.finalizeUpgrade();

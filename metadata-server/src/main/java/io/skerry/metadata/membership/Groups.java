@@ -13,21 +13,26 @@ import java.util.stream.Stream;
 
 /// This server's replicas: group 0 and the data groups, of which more may come and none goes.
 public final class Groups implements AutoCloseable {
-  private static final Duration OPENING = Duration.ofSeconds(10);
 
   private final GroupReplica root;
   private final IntSupplier last;
+  private final Duration patience;
   private final List<Consumer<GroupReplica>> preparations = new ArrayList<>();
 
   /// By their numbers.
   private volatile List<GroupReplica> replicas;
 
-  private boolean closed;
+  private volatile boolean closed;
+
+  /// What is waited on. Not this object: an opening holds that, on a disk that hangs for ever.
+  private final Object news = new Object();
 
   /// @param last the highest number of a group, as group 0 has it here
-  public Groups(GroupReplica root, IntSupplier last) {
+  /// @param patience with a group that is being opened
+  public Groups(GroupReplica root, IntSupplier last, Duration patience) {
     this.root = root;
     this.last = last;
+    this.patience = patience;
     this.replicas = List.of(root);
   }
 
@@ -83,19 +88,27 @@ public final class Groups implements AutoCloseable {
       GroupReplica replica = opener.apply(replicas.size());
       preparations.forEach(preparation -> preparation.accept(replica));
       replicas = Stream.concat(replicas.stream(), Stream.of(replica)).toList();
-      notifyAll();
+      tell();
     }
   }
 
-  private synchronized void awaitOpened(int number) {
-    long end = System.nanoTime() + OPENING.toNanos();
+  private void tell() {
+    synchronized (news) {
+      news.notifyAll();
+    }
+  }
+
+  private void awaitOpened(int number) {
+    long end = System.nanoTime() + patience.toNanos();
     try {
-      while (replicas.size() <= number) {
-        long left = end - System.nanoTime();
-        if (closed || left <= 0) {
-          throw new IllegalStateException("group " + number + " is not open here");
+      synchronized (news) {
+        while (replicas.size() <= number) {
+          long left = end - System.nanoTime();
+          if (closed || left <= 0) {
+            throw new IllegalStateException("group " + number + " is not open here");
+          }
+          TimeUnit.NANOSECONDS.timedWait(news, left);
         }
-        TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -107,8 +120,8 @@ public final class Groups implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
-      notifyAll();
     }
+    tell();
     replicas.reversed().forEach(GroupReplica::close);
   }
 }

@@ -169,7 +169,9 @@ public final class ServerReports implements AutoCloseable {
         line.report(leader.get(), report(root));
       }
     } catch (Exception e) {
-      LOG.debug("the leader will notice the silence", e);
+      LOG.atWarn()
+          .addKeyValue("why", e.toString())
+          .log("stop not reported: health may be ok until this server's lease has run out");
     }
   }
 

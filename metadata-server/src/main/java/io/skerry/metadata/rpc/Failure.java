@@ -44,8 +44,4 @@ public final class Failure extends RuntimeException {
   public ErrorCode code() {
     return code;
   }
-
-  public String leaderAddress() {
-    return leaderAddress;
-  }
 }

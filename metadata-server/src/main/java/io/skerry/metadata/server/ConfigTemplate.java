@@ -110,6 +110,7 @@ final class ConfigTemplate {
     Timing timing = config.timing();
     return """
     # A client that is silent for this long loses its session: what it wrote and did not commit.
+    # One that is idle and has no locks keeps it 35 times as long.
     sessionLeaseMillis: %d
 
     # A storage node that is silent for this long counts as down; it stops serving at half of it.

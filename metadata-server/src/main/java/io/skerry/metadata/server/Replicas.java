@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.CreateNamespace;
 import io.skerry.metadata.command.DeleteTree;
 import io.skerry.metadata.command.EmptyTrash;
 import io.skerry.metadata.command.ReleaseLocks;
@@ -16,12 +17,15 @@ import io.skerry.metadata.raft.GroupSettings;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.FormatLevel;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// Starts this server's replica of every group, each in a folder of its own.
 final class Replicas {
+  private static final Duration OPENING = Duration.ofSeconds(10);
+
   private final MetadataConfig config;
   private final RaftTransport transport;
   private final DiskRoom disk;
@@ -47,7 +51,7 @@ final class Replicas {
     try {
       GroupReplica root = open(MetadataGroup.usual(0));
       RootDirectory directory = new RootDirectory(root, clock);
-      Groups groups = new Groups(root, () -> directory.current().lastGroup());
+      Groups groups = new Groups(root, () -> directory.current().lastGroup(), OPENING);
       opened.accept(groups);
       follow(groups, directory.current());
       root.onApplied(index -> followOrEnd(groups, directory.current()));
@@ -109,9 +113,12 @@ final class Replicas {
   }
 
   /// What frees space, the service's own commands, and administration: its rows are few, and rights
-  /// must be taken away on a full disk, too.
-  private static boolean takenWhenFull(int group, Submission submission) {
+  /// must be taken away on a full disk, too. But no new group: a server that cannot open one ends.
+  static boolean takenWhenFull(int group, Submission submission) {
     Command command = submission.command();
+    if (command instanceof CreateNamespace create && create.founders().isPresent()) {
+      return false;
+    }
     boolean administration = group == 0 && submission.caller().superuser();
     return administration
         || submission.request().isEmpty()

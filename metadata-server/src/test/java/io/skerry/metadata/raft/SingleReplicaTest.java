@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.RequestKey;
 import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.store.StoreRefusedException;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +69,23 @@ final class SingleReplicaTest {
       try (View view = other.linearizableView().get(10, TimeUnit.SECONDS)) {
         assertEquals(List.of(new UserGroup("b", 2)), view.scan(UserGroup.all(), 10));
       }
+    }
+  }
+
+  @Test
+  void p6AGroupThatIsBeingOpenedIsNeitherLeftOutNorAwaitedForEver() throws Exception {
+    try (Groups groups =
+        new Groups(lead(settings(0, "skerry-test")), () -> 1, Duration.ofMillis(100))) {
+      groups.openUpTo(
+          1,
+          number -> {
+            var asked = CompletableFuture.supplyAsync(groups::all, Thread.ofPlatform()::start);
+            Exception late =
+                assertThrows(ExecutionException.class, () -> asked.get(30, TimeUnit.SECONDS));
+            assertTrue(late.toString().contains("group 1 is not open"), late::toString);
+            return GroupReplica.start(settings(number, "skerry-test"), transport);
+          });
+      assertEquals(2, groups.all().size());
     }
   }
 

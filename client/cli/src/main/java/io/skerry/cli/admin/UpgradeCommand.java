@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     header = "Show how far an upgrade is, or finalize it.",
     description = {
       "Servers are upgraded one after the other, and can go back, until it is finalized.",
-      "Then what the new version brings can be used, and older ones start no more."
+      "Then what the new version brings can be used, and older ones are kept out."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry upgrade", "  skerry --as admin upgrade --finalize"})
