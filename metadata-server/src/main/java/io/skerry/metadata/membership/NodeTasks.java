@@ -163,7 +163,7 @@ public final class NodeTasks {
   }
 
   /// Members that may hold a chunk: those that are up before the others, and those that surely have
-  /// it first.
+  /// it first; of these, those at the site of who owes it.
   private static List<Integer> sources(StateReader state, Debt debt, PlacementGroup group) {
     List<Integer> deleting =
         state.get(Garbage.key(debt.chunk())).map(Garbage::nodes).orElse(List.of());
@@ -173,9 +173,15 @@ public final class NodeTasks {
         .sorted(
             Comparator.<Member, Boolean>comparing(member -> !up(state, member.node()))
                 .thenComparing(member -> member.state() == State.FILLING)
+                .thenComparing(
+                    member -> !site(state, member.node()).equals(site(state, debt.node())))
                 .thenComparing(Member::state))
         .map(Member::node)
         .toList();
+  }
+
+  private static Optional<String> site(StateReader state, int node) {
+    return state.get(Node.key(node)).map(found -> found.place().site());
   }
 
   private static boolean up(StateReader state, int node) {

@@ -2,6 +2,7 @@ package io.skerry.storage.transfer;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.bulk.BulkMessage;
+import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkAssembly;
@@ -218,6 +219,7 @@ public final class ChunkFetcher {
   private static void append(
       ChunkAssembly assembly, ChunkWrite write, BulkMessage<ReadFrame> frame) {
     accepted(assembly, frame).forEach(write::append);
+    frame.run().ifPresent(BulkMethods::release);
   }
 
   private static List<SealedBlock> accepted(ChunkAssembly assembly, BulkMessage<ReadFrame> frame) {

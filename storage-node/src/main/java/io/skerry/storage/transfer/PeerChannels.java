@@ -18,7 +18,10 @@ import javax.net.ssl.SSLException;
 public final class PeerChannels implements AutoCloseable {
   private static final int CHANNELS_MAX = 64;
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
-  private static final int WINDOW_BYTES = 1 << 20;
+
+  /// For long lines; few chunks are fetched at a time.
+  private static final int WINDOW_BYTES = 4 << 20;
+
   private static final long IDLE_SECONDS = 60;
   private static final long KEEP_ALIVE_SECONDS = 30;
   private static final long STOP_SECONDS = 2;

@@ -34,7 +34,10 @@ public final class Channels implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
   private static final int PORT_MAX = 65_535;
-  private static final int FLOW_WINDOW_BYTES = 1 << 20;
+
+  /// A range with its tags fits, or its last bytes would take another round trip.
+  private static final int FLOW_WINDOW_BYTES = 2 << 20;
+
   private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
   private static final int KEEP_ALIVE_SECONDS = 20;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
