@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /// The metadata servers as a node knows them. It keeps them in a file, the version and then one
 /// address a line, so that it finds the cluster after a restart though all that it was configured
@@ -16,6 +17,7 @@ public final class KeptServers {
 
   private final Path file;
   private final Log log;
+  private final Executor writer;
   private final KnownServers known;
 
   /// Where the node's log is written.
@@ -29,6 +31,12 @@ public final class KeptServers {
 
   /// @param directory where the node may keep a file
   public KeptServers(List<String> configured, Path directory, Log log) {
+    this(configured, directory, log, Runnable::run);
+  }
+
+  /// @param writer runs the writes of the file, one at a time
+  public KeptServers(List<String> configured, Path directory, Log log, Executor writer) {
+    this.writer = writer;
     this.file = directory.resolve(FILE);
     this.log = log;
     this.known = new KnownServers(configured, read());
@@ -44,7 +52,7 @@ public final class KeptServers {
     List<String> before = known.told().addresses();
     if (known.learn(list) && !known.told().addresses().equals(before)) {
       log.changed(known.told().addresses());
-      write(known.told());
+      writer.execute(() -> write(known.told()));
     }
   }
 

@@ -19,26 +19,38 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The disks of a node. One that fails, or cannot be opened, is left out until the next start: the
-/// node then lacks what it had there, which digests find and repair brings back (ADR 0070).
+/// The disks of a node. One that fails, hangs or cannot be opened is left out until the next start:
+/// the node then lacks what it had there, which digests find and repair brings back (ADR 0070).
 public final class DiskSet implements IncarnationMemory, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskSet.class);
 
   private final List<Disk> disks;
   private final List<String> unopened;
   private final SpreadStore store;
+  private final HangWatch hangs;
 
   /// Whose disks, and how much of each may be used.
   ///
   /// @param directories one on each disk, at least one
   /// @param capacityBytes of each disk; 0: all of it
   /// @param minFreeBytes on each disk; 0: by its size
+  /// @param timeoutSeconds after which one of several is given up that does not answer
   public record Spec(
-      String cluster, String node, List<Path> directories, long capacityBytes, long minFreeBytes) {}
+      String cluster,
+      String node,
+      List<Path> directories,
+      long capacityBytes,
+      long minFreeBytes,
+      long timeoutSeconds) {}
 
-  private DiskSet(List<Disk> disks, List<String> unopened) {
+  private DiskSet(List<Disk> disks, List<String> unopened, long timeoutSeconds) {
     this.disks = List.copyOf(disks);
     this.unopened = List.copyOf(unopened);
+    this.hangs = new HangWatch(this.disks, timeoutSeconds);
+    if (disks.size() > 1) {
+      disks.forEach(disk -> disk.store().isolate(disks.size()));
+      hangs.start();
+    }
     this.store = new SpreadStore(this.disks);
   }
 
@@ -59,7 +71,7 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
       throw new StartRefusedException(String.join("; ", unopened));
     }
     unopened.forEach(why -> log.atError().addKeyValue("why", why).log("disk-left-out"));
-    return new DiskSet(disks, unopened);
+    return new DiskSet(disks, unopened, spec.timeoutSeconds());
   }
 
   /// Of several directories none is made: where its disk is not mounted, it would fill the
@@ -98,7 +110,7 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
     return Stream.concat(unopened.stream(), named(disks, RocksChunkStore::failure)).toList();
   }
 
-  /// That a disk hangs, if so. Threads that all disks share wait for it.
+  /// That a disk hangs, if so. Threads that all disks share wait until it is given up.
   public Optional<String> silence() {
     return named(store.inUse(), RocksChunkStore::silence).findFirst();
   }
@@ -134,5 +146,6 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   @Override
   public void close() {
     store.close();
+    hangs.close();
   }
 }

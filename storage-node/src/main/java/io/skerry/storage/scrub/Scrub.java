@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 /// damaged. One thread, which sleeps as long as its pace wants.
 public final class Scrub implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Scrub.class);
+
+  /// Its last note may hang with the disk.
+  private static final long STOP_MILLIS = 5_000;
+
   private static final int KEYS_AT_ONCE = 256;
   private static final long LOOK_MILLIS_MAX = 60_000;
 
@@ -280,7 +284,7 @@ public final class Scrub implements AutoCloseable {
   public void close() {
     thread.interrupt();
     try {
-      thread.join();
+      thread.join(STOP_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

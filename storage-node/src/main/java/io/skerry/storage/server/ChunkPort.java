@@ -31,7 +31,7 @@ final class ChunkPort implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = SealedLayout.BLOCK_BYTES_MAX + (64 << 10);
 
   private static final int HEADER_BYTES_MAX = 16 << 10;
-  private static final int WINDOW_BYTES = 1 << 20;
+
   private static final int CALLS_PER_CONNECTION_MAX = 128;
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
@@ -81,7 +81,7 @@ final class ChunkPort implements AutoCloseable {
               .addService(UnreadableRequests.refused(service.bindService()))
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
               .maxInboundMetadataSize(HEADER_BYTES_MAX)
-              .flowControlWindow(WINDOW_BYTES)
+              .flowControlWindow(config.writeWindowMebibytes() << 20)
               .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
               .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

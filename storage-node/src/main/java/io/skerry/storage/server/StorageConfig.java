@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// @param data directories of the chunks, one on each disk
 /// @param capacityBytes what the node may use of each disk; default 0: all of it
 /// @param minFreeBytes what stays free on each disk; default 0: the smaller of 10 % and 2 GiB
+/// @param diskTimeoutSeconds after which one of several disks is given up; default 0: a minute
+/// @param writeWindowMebibytes that a writer may send ahead, 1 to 16; default 1
 /// @param scrubSeconds in which every chunk is read and verified at least once; default 0: 28 days
 /// @param scrubBytesPerSecond that are read for that from each disk at most; default 0: 64 MiB
 /// @param metadataServers host:port of each
@@ -49,6 +51,8 @@ public record StorageConfig(
     List<Path> data,
     long capacityBytes,
     long minFreeBytes,
+    long diskTimeoutSeconds,
+    int writeWindowMebibytes,
     long scrubSeconds,
     long scrubBytesPerSecond,
     List<String> metadataServers,
@@ -57,6 +61,10 @@ public record StorageConfig(
   static final String RACK_DEFAULT = "r1";
   private static final Duration SCRUB_PERIOD_DEFAULT = Duration.ofDays(28);
   private static final long SCRUB_BYTES_DEFAULT = 64 << 20;
+  private static final int WINDOW_MAX = 16;
+
+  /// Linux gives a command half of that, and then tries it again.
+  private static final long DISK_TIMEOUT_SECONDS_DEFAULT = 60;
 
   public StorageConfig {
     data = List.copyOf(data);
@@ -64,7 +72,13 @@ public record StorageConfig(
   }
 
   DiskSet.Spec disks() {
-    return new DiskSet.Spec(cluster, node, data, capacityBytes, minFreeBytes);
+    return new DiskSet.Spec(
+        cluster,
+        node,
+        data,
+        capacityBytes,
+        minFreeBytes,
+        diskTimeoutSeconds == 0 ? DISK_TIMEOUT_SECONDS_DEFAULT : diskTimeoutSeconds);
   }
 
   /// How the node reads its chunks again.
@@ -170,6 +184,8 @@ public record StorageConfig(
           @Nullable List<String> data,
       @JsonProperty("capacityBytes") long capacityBytes,
       @JsonProperty("minFreeBytes") long minFreeBytes,
+      @JsonProperty("diskTimeoutSeconds") long diskTimeoutSeconds,
+      @JsonProperty("writeWindowMebibytes") @Nullable Integer writeWindowMebibytes,
       @JsonProperty("scrubSeconds") long scrubSeconds,
       @JsonProperty("scrubBytesPerSecond") long scrubBytesPerSecond,
       @JsonProperty("metadataServers") @Nullable List<String> metadataServers,
@@ -188,6 +204,8 @@ public record StorageConfig(
           directories(base),
           notNegative("capacityBytes", capacityBytes),
           notNegative("minFreeBytes", minFreeBytes),
+          notNegative("diskTimeoutSeconds", diskTimeoutSeconds),
+          window(),
           notNegative("scrubSeconds", scrubSeconds),
           notNegative("scrubBytesPerSecond", scrubBytesPerSecond),
           servers(),
@@ -195,6 +213,14 @@ public record StorageConfig(
               base.resolve(required("tls.certificate", files.certificate)),
               base.resolve(required("tls.key", files.key)),
               base.resolve(required("tls.authority", files.authority))));
+    }
+
+    private int window() throws StartRefusedException {
+      int window = writeWindowMebibytes == null ? 1 : writeWindowMebibytes;
+      if (window < 1 || window > WINDOW_MAX) {
+        throw new StartRefusedException("key writeWindowMebibytes must be 1 to " + WINDOW_MAX);
+      }
+      return window;
     }
 
     private List<Path> directories(Path base) throws StartRefusedException {

@@ -92,11 +92,10 @@ public final class StorageServer implements AutoCloseable {
       disks = kept(DiskSet.open(config.disks(), Clock.systemUTC()));
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
+      DataDirectory first = disks.directories().getFirst();
       KeptServers metadata =
           new KeptServers(
-              config.metadataServers(),
-              disks.directories().getFirst().directory(),
-              new ServersLog());
+              config.metadataServers(), first.directory(), new ServersLog(), first::note);
       PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
       membership = kept(membership(tls, leaders, metadata));
@@ -267,13 +266,14 @@ public final class StorageServer implements AutoCloseable {
         (int)
             Math.clamp(
                 Runtime.getRuntime().maxMemory() / STREAM_BYTES, (long) STREAMS_MIN, STREAMS_MAX);
+    int writes = Math.max(1, streams / config.writeWindowMebibytes());
     StallWatch stalls = new StallWatch(STALL_PATIENCE, System::nanoTime);
     stalls.start(timer);
     return new ChunkCalls(
         disks.store(),
         membership,
         disks::space,
-        new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
+        new StreamLimit(writes, writes, ADMISSION_PATIENCE, timer),
         new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
         new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
         stalls,

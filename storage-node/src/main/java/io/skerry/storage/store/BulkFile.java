@@ -1,6 +1,7 @@
 package io.skerry.storage.store;
 
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.SealedBlock;
@@ -15,6 +16,13 @@ import org.rocksdb.SstFileWriter;
 /// The blocks of one bulk chunk on their way into a file that RocksDB then takes over as it is.
 /// Holds no blocks in memory.
 final class BulkFile implements AutoCloseable {
+  private static final int VALUE_BYTES_MAX =
+      BlockValue.HEADER_BYTES + SealedLayout.BLOCK_BYTES_MAX + SealedLayout.TAG_BYTES;
+
+  /// Room for one value, of the thread that writes it.
+  private static final ThreadLocal<ByteBuffer> SCRATCH =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VALUE_BYTES_MAX));
+
   private final ChunkDatabase database;
   private final Path file;
   private final SstFileWriter writer;
@@ -32,7 +40,7 @@ final class BulkFile implements AutoCloseable {
         handles -> {
           SstFileWriter writer = new SstFileWriter(handles.environment(), handles.bulkFile());
           boolean open = false;
-          try {
+          try (var _ = database.transfers().begin()) {
             writer.open(file.toString());
             open = true;
             return new BulkFile(database, file, writer);
@@ -44,14 +52,14 @@ final class BulkFile implements AutoCloseable {
         });
   }
 
-  /// @param scratch direct, large enough for one value
-  void put(ChunkKey chunk, SealedBlock block, ByteBuffer scratch) {
+  void put(ChunkKey chunk, SealedBlock block) {
     var _ =
         database.use(
             handles -> {
               try (var _ = database.transfers().begin()) {
                 writer.put(
-                    ChunkKeys.block(key, chunk, block.number()), BlockValue.encode(scratch, block));
+                    ChunkKeys.block(key, chunk, block.number()),
+                    BlockValue.encode(SCRATCH.get(), block));
                 return true;
               }
             });
@@ -88,9 +96,13 @@ final class BulkFile implements AutoCloseable {
       return;
     }
     closed = true;
+    var _ = database.calls().call(this::remove);
+  }
+
+  private boolean remove() {
     writer.close();
     try {
-      Files.deleteIfExists(file);
+      return Files.deleteIfExists(file);
     } catch (IOException e) {
       throw new ChunkRefusedException(
           ErrorCode.INTERNAL, "the temporary file " + file + " cannot be removed: " + e, e);

@@ -135,12 +135,7 @@ final class ChunkCount implements AutoCloseable {
 
   private void release(Snapshot snapshot) {
     try {
-      var _ =
-          database.use(
-              handles -> {
-                handles.db().releaseSnapshot(snapshot);
-                return true;
-              });
+      database.release(snapshot);
     } catch (ChunkRefusedException e) {
       log.atDebug().addKeyValue("why", e.getMessage()).log("snapshot-went-with-the-store");
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -17,6 +18,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
@@ -30,6 +32,7 @@ final class ChunkDatabase implements AutoCloseable {
   private final Handles handles;
   private final DiskWatch syncs = new DiskWatch(System::nanoTime);
   private final DiskWatch transfers = new DiskWatch(System::nanoTime);
+  private final DiskCalls calls = new DiskCalls();
   private volatile Optional<String> failure = Optional.empty();
   private volatile boolean outOfSpace;
   private boolean closed;
@@ -97,20 +100,34 @@ final class ChunkDatabase implements AutoCloseable {
   ///
   /// @throws ChunkRefusedException if it fails or the database is closed
   <T> T use(Work<T> work) {
+    return calls.call(() -> run(work, Use.LOOK));
+  }
+
+  /// The same for work that takes as long as it likes, on a thread that only this disk needs.
+  <T> T useAtLength(Work<T> work) {
     return run(work, Use.LOOK);
   }
 
-  /// Reads from a block of a chunk. A place of the disk that cannot be read damages that chunk and
+  /// Completes when the disk has synced a write.
+  CompletableFuture<Boolean> probe() {
+    return calls.begin(() -> run(ChunkDatabase::tryWrite, Use.LOOK));
+  }
+
+  DiskCalls calls() {
+    return calls;
+  }
+
+  /// Reads blocks of a chunk. A place of the disk that cannot be read damages that chunk and
   /// nothing else; if all of the disk has gone, the next change tells.
   <T> T readBlock(Work<T> work) {
     try (var _ = transfers.begin()) {
-      return run(work, Use.BLOCK);
+      return calls.call(() -> run(work, Use.BLOCK));
     }
   }
 
   /// Changes what is here.
   <T> T change(Work<T> work) {
-    return run(work, Use.CHANGE);
+    return calls.call(() -> run(work, Use.CHANGE));
   }
 
   private <T> T run(Work<T> work, Use use) {
@@ -125,6 +142,15 @@ final class ChunkDatabase implements AutoCloseable {
     } finally {
       openness.readLock().unlock();
     }
+  }
+
+  void release(Snapshot snapshot) {
+    var _ =
+        use(
+            open -> {
+              open.db().releaseSnapshot(snapshot);
+              return true;
+            });
   }
 
   /// Sees writes that wait until the disk has them.
@@ -145,7 +171,7 @@ final class ChunkDatabase implements AutoCloseable {
 
   /// Why the disk cannot be trusted with writes any more, if so.
   Optional<String> failure() {
-    return failure;
+    return failure.or(calls::givenUp);
   }
 
   /// Whether a write has found the disk full and none has gone through since. RocksDB then takes

@@ -68,35 +68,44 @@ final class CommitLoop implements AutoCloseable {
         // nobody interrupts this thread on purpose: what waits is still to be written
         stopping = true;
       } catch (ChunkRefusedException e) {
-        taken.forEach(waiting -> waiting.refuse(e));
+        refuse(taken, e);
       } catch (RuntimeException e) {
         ChunkRefusedException failure =
             new ChunkRefusedException(ErrorCode.INTERNAL, "a write failed: " + e, e);
-        taken.forEach(waiting -> waiting.refuse(failure));
+        refuse(taken, failure);
       }
     }
   }
 
   private void commit(List<Waiting> taken) {
-    database.change(
-        handles -> {
-          try (var _ = database.syncs().begin();
-              WriteBatch batch = new WriteBatch();
-              WriteOptions synced = new WriteOptions().setSync(true)) {
-            taken.getFirst().rows.addTo(handles, batch);
-            while (batch.getDataSize() < BATCH_BYTES_MAX) {
-              Waiting next = queue.poll();
-              if (next == null) {
-                break;
+    boolean _ =
+        database.change(
+            handles -> {
+              try (var _ = database.syncs().begin();
+                  WriteBatch batch = new WriteBatch();
+                  WriteOptions synced = new WriteOptions().setSync(true)) {
+                taken.getFirst().rows.addTo(handles, batch);
+                while (batch.getDataSize() < BATCH_BYTES_MAX && takeNext(taken)) {
+                  taken.getLast().rows.addTo(handles, batch);
+                }
+                write(handles, synced, batch, taken);
               }
-              taken.add(next);
-              next.rows.addTo(handles, batch);
-            }
-            write(handles, synced, batch, taken);
-          }
-          return taken;
-        });
+              return true;
+            });
     taken.forEach(waiting -> waiting.done.complete(null));
+  }
+
+  /// A deputy that has stayed behind takes nothing that nobody would answer.
+  private synchronized boolean takeNext(List<Waiting> taken) {
+    return database.calls().givenUp().isEmpty() && queue.drainTo(taken, 1) == 1;
+  }
+
+  private void refuse(List<Waiting> taken, ChunkRefusedException why) {
+    List<Waiting> all;
+    synchronized (this) {
+      all = List.copyOf(taken);
+    }
+    all.forEach(waiting -> waiting.refuse(why));
   }
 
   /// Rows and totals change together for whoever takes the lock.

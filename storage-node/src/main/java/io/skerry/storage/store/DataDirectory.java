@@ -4,6 +4,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.IncarnationMemory;
 import io.skerry.storage.chunk.Space;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -208,7 +209,13 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
   @Override
   public synchronized void raise(long newest) throws IOException {
     if (newest > incarnation.get()) {
-      identityFile.write(new IdentityFile.Identity(identity.cluster(), identity.node(), newest));
+      var _ =
+          onDisk(
+              () -> {
+                identityFile.write(
+                    new IdentityFile.Identity(identity.cluster(), identity.node(), newest));
+                return true;
+              });
       incarnation.set(newest);
     }
   }
@@ -218,6 +225,10 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
   ///
   /// @param reserve bytes kept free, by the size of the disk
   public Space.Disk disk(LongUnaryOperator reserve) throws IOException {
+    return onDisk(() -> measure(reserve));
+  }
+
+  private Space.Disk measure(LongUnaryOperator reserve) throws IOException {
     long total = files.getTotalSpace();
     boolean outOfSpace = store.outOfSpace();
     if (!ballast.release(files.getUsableSpace(), outOfSpace) && !outOfSpace) {
@@ -225,6 +236,44 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
     }
     long usable = outOfSpace ? 0 : files.getUsableSpace() + ballast.heldBytes();
     return new Space.Disk(total, usable);
+  }
+
+  /// Runs what writes a file here that the node can do without, unless the disk is given up.
+  public void note(Runnable write) {
+    try {
+      var _ =
+          store
+              .calls()
+              .call(
+                  () -> {
+                    write.run();
+                    return true;
+                  });
+    } catch (ChunkRefusedException e) {
+      // health names the disk
+    }
+  }
+
+  @FunctionalInterface
+  private interface FileWork<T> {
+    T run() throws IOException;
+  }
+
+  private <T> T onDisk(FileWork<T> work) throws IOException {
+    try {
+      return store
+          .calls()
+          .call(
+              () -> {
+                try {
+                  return work.run();
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              });
+    } catch (UncheckedIOException | ChunkRefusedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.DiskStore;
 import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.chunk.SealedRun;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -23,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Env;
+import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -45,14 +46,8 @@ public final class RocksChunkStore implements DiskStore {
   /// Stands for a row that the disk does not give: there is one, and nothing is known of it.
   private static final byte[] DAMAGED = {0};
 
-  private static final int VALUE_BYTES_MAX =
-      BlockValue.HEADER_BYTES + SealedLayout.BLOCK_BYTES_MAX + SealedLayout.TAG_BYTES;
-
-  /// Memory for reads and writes goes by the threads at work, however many disks there are.
+  /// Memory for reads goes by the threads at work, however many disks there are.
   private static final ArrayPool RUNS = new ArrayPool(IDLE_RUNS_BYTES_MAX);
-
-  private static final ThreadLocal<ByteBuffer> SCRATCH =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VALUE_BYTES_MAX));
 
   private final ChunkDatabase database;
   private final ChunkTotals totals = new ChunkTotals();
@@ -239,7 +234,7 @@ public final class RocksChunkStore implements DiskStore {
 
   @Override
   public <T> T look(Function<Holdings, T> question) {
-    return database.use(handles -> RocksHoldings.look(handles, totals, question));
+    return RocksHoldings.look(database, totals, question);
   }
 
   @Override
@@ -267,7 +262,7 @@ public final class RocksChunkStore implements DiskStore {
   /// That the disk hangs, if so: somebody waits for it, and it has not answered for a while.
   public Optional<String> silence() {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(database.silentNanos());
-    return seconds < SILENT_SECONDS_MAX
+    return seconds < SILENT_SECONDS_MAX || calls().givenUp().isPresent()
         ? Optional.empty()
         : Optional.of("the disk has not answered for " + seconds + " s");
   }
@@ -289,6 +284,10 @@ public final class RocksChunkStore implements DiskStore {
 
   /// Bytes of plaintext in all chunks; 0 until they are counted.
   public long contentBytes() {
+    return calls().call(this::countedBytes); // who writes holds the lock
+  }
+
+  private long countedBytes() {
     totals.lock();
     try {
       return totals.known() ? totals.contentBytes() : 0;
@@ -312,6 +311,27 @@ public final class RocksChunkStore implements DiskStore {
     return commits.waiting();
   }
 
+  /// Makes sure that this disk holds up no thread that others need: callers get deputies, and
+  /// RocksDB, whose threads all databases of a process share, has some for each.
+  ///
+  /// @param disks of the node
+  public void isolate(int disks) {
+    calls().delegate();
+    Env.getDefault()
+        .incBackgroundThreadsIfNeeded(disks, Priority.HIGH)
+        .incBackgroundThreadsIfNeeded(disks, Priority.LOW);
+  }
+
+  /// The way of everything that may wait for this disk.
+  public DiskCalls calls() {
+    return database.calls();
+  }
+
+  /// Completes when the disk has synced a write, or has refused it.
+  public CompletableFuture<?> probe() {
+    return database.probe();
+  }
+
   ChunkDatabase database() {
     return database;
   }
@@ -322,11 +342,6 @@ public final class RocksChunkStore implements DiskStore {
 
   long clockMillis() {
     return clock.millis();
-  }
-
-  /// Room for one value, of the calling thread.
-  ByteBuffer scratch() {
-    return SCRATCH.get();
   }
 
   Path temporaryFile(ChunkKey key) {
@@ -344,6 +359,11 @@ public final class RocksChunkStore implements DiskStore {
   @Override
   public void close() {
     room.close();
+    if (calls().givenUp().isPresent()) {
+      drops.close();
+      commits.close();
+      return; // the database is in use by those who have stayed behind
+    }
     count.close();
     drops.close();
     commits.close();

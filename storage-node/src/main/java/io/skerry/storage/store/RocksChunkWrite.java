@@ -1,6 +1,5 @@
 package io.skerry.storage.store;
 
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -44,7 +43,7 @@ final class RocksChunkWrite implements ChunkWrite {
     if (bulk.isEmpty()) {
       spill();
     }
-    bulk.orElseThrow().put(key, block, store.scratch());
+    bulk.orElseThrow().put(key, block);
   }
 
   private void spill() {
@@ -105,9 +104,7 @@ final class RocksChunkWrite implements ChunkWrite {
     try {
       bulk.ifPresent(BulkFile::close);
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.INTERNAL) {
-        throw e;
-      }
+
       store.leftBehind(e);
     }
   }

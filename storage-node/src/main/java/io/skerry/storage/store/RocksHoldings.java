@@ -2,10 +2,8 @@ package io.skerry.storage.store;
 
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.store.ChunkTotals.Part;
 import java.util.ArrayList;
@@ -21,40 +19,36 @@ import org.rocksdb.Snapshot;
 
 /// The rows of one snapshot and the totals of the same moment.
 final class RocksHoldings implements Holdings {
-  private final ChunkDatabase.Handles handles;
-  private final ReadOptions options;
+  private final ChunkDatabase database;
+  private final Snapshot snapshot;
   private final Map<Part, ChunkDigest> totals;
   private final boolean counted;
 
   private RocksHoldings(
-      ChunkDatabase.Handles handles,
-      ReadOptions options,
-      Map<Part, ChunkDigest> totals,
-      boolean counted) {
-    this.handles = handles;
-    this.options = options;
+      ChunkDatabase database, Snapshot snapshot, Map<Part, ChunkDigest> totals, boolean counted) {
+    this.database = database;
+    this.snapshot = snapshot;
     this.totals = totals;
     this.counted = counted;
   }
 
-  /// Answers a question from this moment. Inside {@link ChunkDatabase#use}.
-  static <T> T look(
-      ChunkDatabase.Handles handles, ChunkTotals totals, Function<Holdings, T> question) {
-    Snapshot snapshot;
-    Map<Part, ChunkDigest> copy;
-    boolean counted;
-    totals.lock();
+  /// Answers a question from this moment.
+  static <T> T look(ChunkDatabase database, ChunkTotals totals, Function<Holdings, T> question) {
+    RocksHoldings held =
+        database.use(
+            handles -> {
+              totals.lock();
+              try {
+                return new RocksHoldings(
+                    database, handles.db().getSnapshot(), totals.copy(), totals.known());
+              } finally {
+                totals.unlock();
+              }
+            });
     try {
-      snapshot = handles.db().getSnapshot();
-      copy = totals.copy();
-      counted = totals.known();
+      return question.apply(held);
     } finally {
-      totals.unlock();
-    }
-    try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
-      return question.apply(new RocksHoldings(handles, options, copy, counted));
-    } finally {
-      handles.db().releaseSnapshot(snapshot);
+      database.release(held.snapshot);
     }
   }
 
@@ -80,21 +74,30 @@ final class RocksHoldings implements Holdings {
   @Override
   public Optional<ChunkRecord> find(ChunkKey key) {
     byte[] row = ChunkKeys.row(key);
-    try {
-      byte[] value = handles.db().get(handles.chunks(), options, row);
-      return value == null ? Optional.empty() : ChunkRowCodec.readable(row, value);
-    } catch (RocksDBException e) {
-      throw unreadable(e);
-    }
+    return database.use(
+        handles -> {
+          try (ReadOptions options = new ReadOptions()) {
+            byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
+            return value == null ? Optional.empty() : ChunkRowCodec.readable(row, value);
+          }
+        });
   }
 
   @Override
   public Page range(int pg, int group, ChunkId from, ChunkId to, int rowsMax) {
+    return database.use(handles -> range(handles, new Part(pg, group), from, to, rowsMax));
+  }
+
+  private Page range(
+      ChunkDatabase.Handles handles, Part part, ChunkId from, ChunkId to, int rowsMax)
+      throws RocksDBException {
+    int pg = part.pg();
+    int group = part.group();
     List<ChunkRecord> chunks = new ArrayList<>();
     // The bound is for RocksDB: without it, looking for the next row behind the last one steps over
     // everything that was ever deleted behind it.
     try (Slice end = new Slice(ChunkKeys.row(new ChunkKey(pg, to)));
-        ReadOptions bounded = new ReadOptions(options).setIterateUpperBound(end);
+        ReadOptions bounded = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(end);
         RocksIterator rows = handles.db().newIterator(handles.chunks(), bounded)) {
       rows.seek(ChunkKeys.row(new ChunkKey(pg, from)));
       for (int seen = 0; rows.isValid(); seen++) {
@@ -111,8 +114,6 @@ final class RocksHoldings implements Holdings {
       }
       rows.status();
       return new Page(chunks, Optional.empty());
-    } catch (RocksDBException e) {
-      throw unreadable(e);
     }
   }
 
@@ -121,10 +122,5 @@ final class RocksHoldings implements Holdings {
   private static ChunkId nextOf(ChunkId chunk, int group) {
     long incarnation = chunk.incarnation() + (chunk.group() < group ? 0 : 1);
     return new ChunkId(incarnation << 16 | group, 0);
-  }
-
-  private static ChunkRefusedException unreadable(RocksDBException e) {
-    return new ChunkRefusedException(
-        ErrorCode.CHECKSUM_MISMATCH, "the chunk rows cannot be read: " + e.getMessage(), e);
   }
 }

@@ -137,11 +137,12 @@ final class RoomMaker implements AutoCloseable {
   private void merge(double moved, BottommostLevelCompaction bottom) {
     long before = System.nanoTime();
     var _ =
-        database.use(
+        database.useAtLength(
             handles -> {
               handles.db().setOptions(handles.blocks(), DatabaseSettings.gatheredPart(moved));
               try (CompactRangeOptions options =
                   new CompactRangeOptions()
+                      .setCanceled(false) // RocksDB looks only at a flag that was there
                       .setExclusiveManualCompaction(false)
                       .setBottommostLevelCompaction(bottom)) {
                 merge(handles, options);

@@ -13,6 +13,7 @@ import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /// Reads consecutive blocks of a chunk into one array. Each value goes to where the one before it
 /// ends: its header lands on the end of that block, which is put back afterwards. So the blocks lie
@@ -38,26 +39,28 @@ final class RunReader {
 
   /// @throws ChunkRefusedException CHECKSUM_MISMATCH if a block is not what was written
   SealedRun read(int firstBlock, int blocks) {
+    return database.readBlock(handles -> read(handles, firstBlock, blocks));
+  }
+
+  private SealedRun read(ChunkDatabase.Handles handles, int firstBlock, int blocks)
+      throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
       options.setFillCache(false);
       for (int block = firstBlock; block < firstBlock + blocks; block++) {
-        next(block, options);
+        next(handles, block, options);
       }
     }
     ByteBuffer payload = ByteBuffer.wrap(bytes, BlockValue.HEADER_BYTES, at);
     return new SealedRun(firstBlock, checksums, at < uncompressed ? lengths : List.of(), payload);
   }
 
-  private void next(int block, ReadOptions options) {
+  private void next(ChunkDatabase.Handles handles, int block, ReadOptions options)
+      throws RocksDBException {
     byte[] overwritten = Arrays.copyOfRange(bytes, at, at + BlockValue.HEADER_BYTES);
     byte[] key = ChunkKeys.block(chunk.key(), block);
     int room = bytes.length - at;
-    int length =
-        database.readBlock(
-            handles -> {
-              ColumnFamilyHandle family = chunk.bulk() ? handles.bulk() : handles.blocks();
-              return handles.db().get(family, options, key, 0, key.length, bytes, at, room);
-            });
+    ColumnFamilyHandle family = chunk.bulk() ? handles.bulk() : handles.blocks();
+    int length = handles.db().get(family, options, key, 0, key.length, bytes, at, room);
     if (length == RocksDB.NOT_FOUND || length > room) {
       throw mismatch("a block of " + chunk.key() + " is missing");
     }

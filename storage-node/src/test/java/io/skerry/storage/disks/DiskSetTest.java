@@ -48,7 +48,12 @@ final class DiskSetTest {
 
   private DiskSet.Spec spec(long capacityBytes, String... names) {
     return new DiskSet.Spec(
-        "c1", "s1", Stream.of(names).map(folder::resolve).toList(), capacityBytes, 1);
+        "c1",
+        "s1",
+        Stream.of(names).map(folder::resolve).toList(),
+        capacityBytes,
+        1,
+        Integer.MAX_VALUE);
   }
 
   private DiskSet open(String... names) throws Exception {

@@ -40,6 +40,8 @@ final class StorageConfigTest {
             0,
             0,
             0,
+            1,
+            0,
             0,
             List.of("m1.example:6001", "m2.example:6001"),
             new StorageConfig.Tls(

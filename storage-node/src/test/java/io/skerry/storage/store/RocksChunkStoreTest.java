@@ -192,10 +192,7 @@ final class RocksChunkStoreTest {
     try (BulkFile file = BulkFile.create(store().database(), store().temporaryFile(BULK))) {
       for (int block = 0; block < BULK_CHUNK.blocks().size(); block++) {
         ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        file.put(
-            BULK,
-            new SealedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()),
-            store().scratch());
+        file.put(BULK, new SealedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
       }
       file.ingest();
     }

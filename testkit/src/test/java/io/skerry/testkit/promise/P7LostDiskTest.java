@@ -22,7 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A storage node with three disks loses one: it stays, says so, and gets back what it had there.
+/// A storage node with three disks loses one that hangs and one that fails: it stays, says so, and
+/// gets back what it had there.
 class P7LostDiskTest {
   private static final int DISK_MEBIBYTES = 512;
   private static final int FILES = 40;
@@ -46,38 +47,52 @@ class P7LostDiskTest {
     Path file = server.directory().resolve("conf/storage.yaml");
     try {
       Files.writeString(
-          file, Files.readString(file).replace("data: data", "data: [one, two, three]"));
+          file,
+          Files.readString(file)
+              .replace("data: data", "data: [one, two, three]\ndiskTimeoutSeconds: 12"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Test
-  void aNodeGoesOnWithoutOneOfItsDisksAndTakesItBack() throws Exception {
+  void aNodeGoesOnWithoutSomeOfItsDisksAndTakesThemBack() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("holdMillis", 2_000);
     try (LocalCluster cluster = LocalCluster.start(spec, directory, this::withThreeDisks);
         Skerry admin = cluster.connect("admin")) {
       write(admin, 0, FILES);
       awaitAllOnce(cluster, FILES);
 
-      disks.get(1).cut();
-      write(admin, FILES, 2 * FILES);
-      await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/two: "));
-      assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_lost"));
-      awaitAllOnce(cluster, 2 * FILES);
-      cluster.stop("s2");
-      cluster.stop("s3");
-      readAll(admin);
+      try {
+        loseTwo(cluster, admin);
+        cluster.stop("s2");
+        cluster.stop("s3");
+        readAll(admin);
+      } finally {
+        disks.get(0).goOn(); // no process ends while it waits for a disk
+      }
 
       cluster.kill("s1");
       disks.get(1).plugIn();
       cluster.restart("s1");
-
-      awaitAllOnce(cluster, 2 * FILES);
+      awaitAllOnce(cluster, 3 * FILES);
       cluster.awaitStorageNodesUp(1);
       await().atMost(PATIENCE).until(() -> lostDisks(admin).isEmpty());
       readAll(admin);
     }
+  }
+
+  private void loseTwo(LocalCluster cluster, Skerry admin) throws IOException {
+    disks.get(1).cut();
+    write(admin, FILES, 2 * FILES);
+    await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/two: "));
+    assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_lost"));
+    awaitAllOnce(cluster, 2 * FILES);
+
+    disks.get(0).hang();
+    write(admin, 2 * FILES, 3 * FILES);
+    await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/one: it has not answered"));
+    awaitAllOnce(cluster, 3 * FILES);
   }
 
   private static String lostDisks(Skerry admin) throws SkerryException {
@@ -106,7 +121,7 @@ class P7LostDiskTest {
   }
 
   private static void readAll(Skerry client) throws IOException {
-    for (int i = 0; i < 2 * FILES; i++) {
+    for (int i = 0; i < 3 * FILES; i++) {
       assertArrayEquals(content(i), Contents.read(client.files(), "/demo/f" + i));
     }
   }

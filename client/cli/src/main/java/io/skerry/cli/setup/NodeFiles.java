@@ -95,6 +95,12 @@ public final class NodeFiles {
         # Below this much free space a disk takes no new chunks.
         minFreeBytes: %d
 
+        # One of several disks that does not answer for so long is given up; 0: a minute.
+        diskTimeoutSeconds: 0
+
+        # What a writer may send ahead, up to 16: more for long lines, with as many times the heap.
+        writeWindowMebibytes: 1
+
         """
             .formatted(
                 identity.rack(),
