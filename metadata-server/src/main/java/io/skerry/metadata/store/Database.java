@@ -55,6 +55,7 @@ final class Database {
   private final RocksDB rocks;
   private final Options options;
   private final Path directory;
+  private final Tombstones tombstones;
   private final RowCache rows = new RowCache();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
@@ -63,6 +64,7 @@ final class Database {
     this.rocks = rocks;
     this.options = options;
     this.directory = directory;
+    this.tombstones = new Tombstones(rocks);
   }
 
   static Database open(Path directory, boolean create) throws RocksDBException {
@@ -109,6 +111,10 @@ final class Database {
     return rows;
   }
 
+  Tombstones tombstones() {
+    return tombstones;
+  }
+
   Path directory() {
     return directory;
   }
@@ -134,6 +140,7 @@ final class Database {
   void release() {
     if (references.decrementAndGet() == 0) {
       rows.clear();
+      tombstones.close();
       rocks.close();
       options.close();
       if (deleteWhenClosed) {

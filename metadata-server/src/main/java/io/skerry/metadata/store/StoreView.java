@@ -91,12 +91,14 @@ public final class StoreView implements StateReader, AutoCloseable {
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     checkOpen();
     List<R> rows = new ArrayList<>();
-    byte[] prefix = Keys.of(range.table(), range.prefix());
-    try (Slice end = new Slice(Keys.behind(prefix));
+    long began = System.nanoTime();
+    byte[] from = Keys.of(range.table(), range.from());
+    byte[] behind = Keys.behind(Keys.of(range.table(), range.prefix()));
+    try (Slice end = new Slice(behind);
         ReadOptions bounded =
             new ReadOptions().setSnapshot(sight.snapshot()).setIterateUpperBound(end);
         RocksIterator iterator = database.rocks().newIterator(bounded)) {
-      iterator.seek(Keys.of(range.table(), range.from()));
+      iterator.seek(from);
       while (rows.size() < limit && iterator.isValid()) {
         rows.add((R) RowCodec.decodeStored(range.table(), iterator.value()));
         if (rows.size() < limit) {
@@ -104,6 +106,9 @@ public final class StoreView implements StateReader, AutoCloseable {
         }
       }
       iterator.status();
+      if (range.table() == Table.DENTRY && range.prefix().length > 0) {
+        database.tombstones().scanned(from, behind, rows.size(), began);
+      }
     } catch (RocksDBException e) {
       throw failed(e);
     }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
       "  skerry bench meta --threads 1,16,64",
       "  skerry bench meta --threads 16 --seconds 10 --warm-up 5 --delete --list 10000 --json",
       "  skerry bench meta --threads 16 --hot",
+      "  skerry bench meta --large 1000000",
       "  skerry bench meta --fill 1000000 --path /demo/many"
     })
 public final class BenchMeta implements Callable<Integer> {
@@ -71,6 +72,12 @@ public final class BenchMeta implements Callable<Integer> {
       description = "Instead: make N empty files, in thousands, and leave them in DIR/fill.")
   private Optional<Integer> fill = Optional.empty();
 
+  @Option(
+      names = "--large",
+      paramLabel = "N",
+      description = "Instead: fill one directory with N files; list, rename, empty and list it.")
+  private Optional<Integer> large = Optional.empty();
+
   @Mixin private final BenchOptions options = new BenchOptions();
 
   private final Shell shell;
@@ -86,6 +93,12 @@ public final class BenchMeta implements Callable<Integer> {
     }
     if (cacheMebibytes < 0 || cacheMebibytes > CACHE_MEBIBYTES_MAX) {
       throw Failure.usage("--cache must be between 0 and " + CACHE_MEBIBYTES_MAX);
+    }
+    if (large.isPresent() && fill.isPresent()) {
+      throw Failure.usage("--large and --fill exclude each other");
+    }
+    if (large.isPresent()) {
+      return BenchRun.run(shell, options, "meta", new LargeDirectory(large.get()));
     }
     if (fill.isPresent()) {
       return BenchRun.run(shell, options, "meta", new Fill(fill.get()));
@@ -281,7 +294,7 @@ public final class BenchMeta implements Callable<Integer> {
     }
   }
 
-  private static int count(Iterator<FileStatus> entries) {
+  static int count(Iterator<FileStatus> entries) {
     int count = 0;
     while (entries.hasNext()) {
       entries.next();

@@ -1,0 +1,90 @@
+package io.skerry.cli.bench;
+
+import io.skerry.cli.shell.Failure;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileSystem;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/// What one huge directory costs: its own user, others while it is listed, and whoever lists the
+/// few names that are left among the deleted ones.
+record LargeDirectory(int count) implements BenchRun.Phases {
+  private static final int THREADS = 250;
+  private static final int KEPT = 100;
+  private static final double SECONDS_MAX = 24 * 3_600;
+
+  LargeDirectory {
+    if (count < THREADS || count % THREADS != 0) {
+      throw Failure.usage("--large must be a multiple of " + THREADS);
+    }
+  }
+
+  /// A change of one path.
+  @FunctionalInterface
+  private interface Change {
+    void of(String path) throws IOException;
+  }
+
+  @Override
+  public void run(BenchRun run) throws IOException, InterruptedException {
+    FileSystem files = run.files();
+    Change create = path -> files.create(path, CreateOptions.defaults()).close();
+    for (String folder : List.of("large", "fresh")) {
+      files.makeDirectory(run.at(folder), 0755);
+      for (int i = 0; i < KEPT; i++) {
+        create.of(run.at(folder + "/" + i + "-kept"));
+      }
+    }
+    Phase.Limits all = new Phase.Limits(THREADS, SECONDS_MAX, count / THREADS);
+    Phase.Limits once = new Phase.Limits(1, SECONDS_MAX, 1);
+    Phase.Limits timed = new Phase.Limits(1, run.options().seconds(), Integer.MAX_VALUE);
+    run.phase("large_create", all, 0, each(run.at("large/"), create));
+    run.phase("others_alone", timed, 0, each(run.at("alone"), create));
+    Phase.Operation listAll = listing(run, "large", count + KEPT);
+    run.phase("large_list", once, 0, listAll);
+    FutureTask<Boolean> listed = new FutureTask<>(() -> listAll.run(0, 0));
+    Thread.ofPlatform().daemon().start(listed);
+    Phase.Operation other = each(run.at("beside"), create);
+    run.phase(
+        "others_beside",
+        new Phase.Limits(1, SECONDS_MAX, Integer.MAX_VALUE),
+        0,
+        (t, i) -> !listed.isDone() && other.run(t, i));
+    if (listed.state() == Future.State.FAILED) {
+      throw Failure.of("listing: " + listed.exceptionNow().getMessage());
+    }
+    run.phase(
+        "large_rename",
+        once,
+        0,
+        (t, i) -> {
+          files.rename(run.at("large"), run.at("moved"), false);
+          return true;
+        });
+    run.phase("large_delete", all, 0, each(run.at("moved/"), files::delete));
+    run.phase("emptied_first", once, 0, listing(run, "moved", KEPT));
+    for (int round = 0; round < 3; round++) {
+      run.phase("emptied_list", timed, 0, listing(run, "moved", KEPT));
+      run.phase("fresh_list", timed, 0, listing(run, "fresh", KEPT));
+    }
+  }
+
+  private static Phase.Operation each(String prefix, Change change) {
+    return (thread, number) -> {
+      change.of(prefix + thread + "-" + number);
+      return true;
+    };
+  }
+
+  private static Phase.Operation listing(BenchRun run, String folder, int expected) {
+    return (thread, number) -> {
+      int found = BenchMeta.count(run.files().list(run.at(folder)).iterator());
+      if (found != expected) {
+        throw Failure.of("listed " + found + " of " + expected);
+      }
+      return true;
+    };
+  }
+}
