@@ -2,6 +2,7 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
+import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.state.Outcome;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// One step on the way to having all file keys of a namespace under its present key. No byte of a
 /// file changes. Outcome: 0 if the namespace has got yet another key meanwhile, otherwise 1.
@@ -91,5 +93,12 @@ public record RewrapFileKeys(
       state.put(new Counter(Counter.Kind.KEYS_REWRAPPED, namespace, through));
     }
     return Outcome.done(1L);
+  }
+
+  /// Whether a version of a namespace's key is gone from group 0 that may wrap file keys in its
+  /// data group, which can be if the two are of different moments.
+  public static boolean lacksKey(StateReader root, StateReader data, Namespace namespace) {
+    return IntStream.range(oldest(data, namespace.id()), namespace.keyVersion())
+        .anyMatch(version -> root.get(FormerKey.key(namespace.id(), version)).isEmpty());
   }
 }

@@ -11,7 +11,6 @@ import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupHolds;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Secret;
@@ -61,17 +60,8 @@ record BackupSource(BackupReading reading) implements Readings.Source<ReadBackup
   /// file keys there.
   private static void requireKeys(List<BackupReading.Source> sources, View root) {
     for (Namespace namespace : root.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      int id = namespace.id();
-      for (BackupReading.Source source : sources) {
-        if (source.identity().group() == namespace.group()) {
-          int oldest = RewrapFileKeys.oldest(source.rows(), id);
-          for (int version = oldest; version < namespace.keyVersion(); version++) {
-            if (root.get(FormerKey.key(id, version)).isEmpty()) {
-              throw new Failure(
-                  ErrorCode.RETRY, "the key of /" + namespace.name() + " is being changed");
-            }
-          }
-        }
+      if (RewrapFileKeys.lacksKey(root, sources.get(namespace.group() - 1).rows(), namespace)) {
+        throw new Failure(ErrorCode.RETRY, "the key of /" + namespace.name() + " is being changed");
       }
     }
   }

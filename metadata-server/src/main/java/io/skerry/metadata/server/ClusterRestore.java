@@ -9,19 +9,17 @@ import io.skerry.metadata.backup.BackupHead;
 import io.skerry.metadata.backup.BackupKeeping;
 import io.skerry.metadata.backup.RestoredRows;
 import io.skerry.metadata.raft.RestoredSnapshot;
+import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Makes the first metadata servers of a cluster out of a backup of another, lost life of it:
 /// folders as {@link ClusterInit} makes them, with the state of every group as the snapshot that
@@ -100,13 +98,8 @@ final class ClusterRestore {
   }
 
   private static void delete(Path tree) throws Refusal {
-    if (!Files.exists(tree)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(tree)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      Directories.delete(tree);
     } catch (IOException e) {
       throw new Refusal(tree + " is left behind and cannot be removed: " + e.getMessage(), e);
     }

@@ -26,6 +26,11 @@ final class DataLock implements AutoCloseable {
     this.channel = channel;
   }
 
+  /// Whether a server has ever run in a directory.
+  static boolean known(Path directory) {
+    return Files.exists(directory.resolve(FILE));
+  }
+
   /// @throws Refusal if another process has the directory, or it cannot be used
   static DataLock take(Path directory) throws Refusal {
     FileChannel channel;

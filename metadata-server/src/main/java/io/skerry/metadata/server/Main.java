@@ -12,21 +12,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The program: `--config FILE` runs a metadata server until SIGTERM, `init --spec FILE` makes a
-/// cluster, `simulate --spec FILE` plays a change of one through. Exit codes: 0 done, 1 refused or
-/// failed, 2 wrong usage; what went wrong is one line on standard error.
+/// cluster, `simulate --spec FILE` plays a change of one through, `salvage` makes a backup out of
+/// what stopped servers have. Exit codes: 0 done, 1 refused or failed, 2 wrong usage; what went
+/// wrong is one line on standard error.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
   private static final String USAGE =
-      "usage: --config FILE | init --spec FILE | simulate --spec FILE";
+      "usage: --config FILE | init --spec FILE | simulate --spec FILE | salvage FILE KEY DATA...";
 
   private Main() {}
 
@@ -48,6 +51,13 @@ public final class Main {
         say(FileDescriptor.out, String.join("\n", TrialRun.lines(Path.of(args[2]))));
         return 0;
       }
+      if (args.length > 3 && args[0].equals("salvage")) {
+        List<Path> data = Stream.of(args).skip(3).map(Path::of).toList();
+        List<String> report =
+            Salvage.run(Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
+        say(FileDescriptor.out, String.join("\n", report));
+        return 0;
+      }
       say(FileDescriptor.err, USAGE);
       return 2;
     } catch (Refusal e) {
@@ -67,6 +77,19 @@ public final class Main {
   public static void makeCluster(Path spec) throws IOException {
     try {
       make(spec);
+    } catch (Refusal e) {
+      throw new IOException(e.line(), e);
+    }
+  }
+
+  /// Writes a backup as `salvage FILE KEY DATA...` does, in this process.
+  ///
+  /// @return what was taken from where
+  /// @throws IOException if that is refused, with one line for a person
+  public static List<String> salvage(Path file, Path masterKey, List<Path> data)
+      throws IOException {
+    try {
+      return Salvage.run(file, masterKey, data, InstantSource.system());
     } catch (Refusal e) {
       throw new IOException(e.line(), e);
     }

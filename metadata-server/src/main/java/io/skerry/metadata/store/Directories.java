@@ -2,6 +2,7 @@ package io.skerry.metadata.store;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// What the store does with files besides RocksDB: everything it says is done has reached the disk.
-final class Directories {
+public final class Directories {
   private Directories() {}
 
   /// Replaces a small file as a whole.
@@ -25,7 +26,7 @@ final class Directories {
   }
 
   /// Flushes a file, or the entries of a directory, to the disk.
-  static void force(Path path) throws IOException {
+  public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
@@ -40,7 +41,7 @@ final class Directories {
   }
 
   /// The entries of a directory by name; none if it does not exist.
-  static List<Path> list(Path directory) throws IOException {
+  public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.sorted().toList();
     } catch (NoSuchFileException e) {
@@ -49,7 +50,7 @@ final class Directories {
   }
 
   /// Removes a tree, if it is there.
-  static void delete(Path tree) throws IOException {
+  public static void delete(Path tree) throws IOException {
     if (!Files.exists(tree)) {
       return;
     }
@@ -60,11 +61,34 @@ final class Directories {
     }
   }
 
-  static Path parent(Path file) {
+  public static Path parent(Path file) {
     Path parent = file.toAbsolutePath().getParent();
     if (parent == null) {
       throw new IllegalArgumentException(file + " has no parent directory");
     }
     return parent;
+  }
+
+  /// Copies a tree. Tables are linked where they can be, since they never change.
+  public static void copy(Path from, Path to) throws IOException {
+    Files.createDirectory(to);
+    for (Path file : list(from)) {
+      Path target = to.resolve(file.getFileName().toString());
+      boolean constant = file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
+      if (Files.isDirectory(file)) {
+        copy(file, target);
+      } else if (!constant || !linked(file, target)) {
+        Files.copy(file, target);
+      }
+    }
+  }
+
+  private static boolean linked(Path file, Path target) throws IOException {
+    try {
+      Files.createLink(target, file);
+      return true;
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      return false; // another file system: the copy is as good, only slower
+    }
   }
 }

@@ -68,6 +68,11 @@ public final class MetadataStore implements AutoCloseable {
     }
   }
 
+  /// Whose state lies in a directory.
+  public static GroupIdentity identity(Path directory) throws IOException {
+    return StateDirectory.readIdentity(directory.resolve(IDENTITY));
+  }
+
   /// Index of the last entry that is in the store; survives a crash together with its rows or not
   /// at all.
   public long appliedIndex() {

@@ -4,7 +4,6 @@ import io.skerry.metadata.codec.CodecException;
 import io.skerry.metadata.codec.GroupIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -96,18 +95,10 @@ record StateDirectory(Path directory) {
     return database;
   }
 
-  /// Opens the rows of a checkpoint as a database of this directory, not in use yet. Tables are
-  /// linked, since they never change; the files that RocksDB writes to are copied.
+  /// Opens the rows of a checkpoint as a database of this directory, not in use yet.
   Database adopt(Path rows) throws IOException, RocksDBException {
     Path fresh = directory.resolve(DATABASE + (highest() + 1));
-    Files.createDirectory(fresh);
-    for (Path file : Directories.list(rows)) {
-      Path target = fresh.resolve(file.getFileName().toString());
-      boolean constant = file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
-      if (!constant || !linked(file, target)) {
-        Files.copy(file, target);
-      }
-    }
+    Directories.copy(rows, fresh);
     Directories.forceAll(fresh);
     Directories.force(directory);
     return Database.open(fresh, false);
@@ -150,14 +141,5 @@ record StateDirectory(Path directory) {
     return Directories.list(directory).stream()
         .filter(path -> path.getFileName().toString().startsWith(DATABASE))
         .toList();
-  }
-
-  private static boolean linked(Path file, Path target) throws IOException {
-    try {
-      Files.createLink(target, file);
-      return true;
-    } catch (UnsupportedOperationException | FileSystemException e) {
-      return false; // another file system: the copy is as good, only slower
-    }
   }
 }

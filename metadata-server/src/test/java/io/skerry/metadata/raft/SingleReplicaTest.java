@@ -12,6 +12,7 @@ import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
@@ -102,6 +103,29 @@ final class SingleReplicaTest {
     try (GroupReplica replica = lead(settings(1, "skerry-test"));
         View view = replica.appliedView()) {
       assertEquals(1, view.get(UserGroup.key("a")).orElseThrow().gid());
+    }
+  }
+
+  @Test
+  void snapshotAndLogAreSalvagedThoughTheStateHasNeitherYet() throws Exception {
+    GroupSettings settings = settings(1, "skerry-test");
+    Path state = settings.directory().resolve("state");
+    lead(settings).close();
+    Directories.copy(state, directory.resolve("old"));
+    try (GroupReplica replica = lead(settings)) {
+      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+      assertTrue(replica.snapshot().get(30, TimeUnit.SECONDS));
+      replica.submit(TestCluster.group("b", 2)).get(10, TimeUnit.SECONDS);
+    }
+    remove(state);
+    Files.move(directory.resolve("old"), state);
+
+    Directories.copy(settings.directory(), directory.resolve("copy"));
+    try (SalvagedReplica salvaged =
+            SalvagedReplica.read(settings.directory(), directory.resolve("copy"));
+        View view = salvaged.rows()) {
+      assertEquals(
+          List.of(new UserGroup("a", 1), new UserGroup("b", 2)), view.scan(UserGroup.all(), 10));
     }
   }
 

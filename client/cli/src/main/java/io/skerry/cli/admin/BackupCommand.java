@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// Commands about backups of the metadata.
 @Command(
     name = "backup",
-    header = "Back up the metadata, and restore it when all metadata servers are lost.",
+    header = "Back up the metadata, and restore it when the metadata servers are lost.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",

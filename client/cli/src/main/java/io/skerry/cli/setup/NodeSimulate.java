@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -91,7 +90,8 @@ public final class NodeSimulate implements Callable<Integer> {
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
       Files.writeString(spec, Json.text(spec(there)));
-      return run(spec);
+      MetadataProgram.run(shell, List.of("simulate", "--spec", spec.toString()));
+      return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);
     }
@@ -160,26 +160,5 @@ public final class NodeSimulate implements Callable<Integer> {
         "rack", place.rack(),
         "capacityBytes", place.capacity(),
         "change", change);
-  }
-
-  private int run(Path spec) throws IOException {
-    List<String> command =
-        ServerJvm.command(
-            shell, ServerRole.METADATA, List.of("simulate", "--spec", spec.toString()));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    try (var lines = process.inputReader()) {
-      Optional<String> line = Optional.ofNullable(lines.readLine());
-      while (line.isPresent()) {
-        shell.terminal().line(line.get());
-        line = Optional.ofNullable(lines.readLine());
-      }
-      return process.waitFor() == 0 ? ExitCode.DONE : ExitCode.FAILED;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.of("interrupted");
-    } finally {
-      process.destroy();
-    }
   }
 }
