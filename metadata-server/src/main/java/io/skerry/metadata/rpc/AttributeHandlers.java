@@ -15,7 +15,6 @@ import io.skerry.metadata.query.ReadExtendedAttributes;
 import io.skerry.proto.rpc.AclEntry;
 import io.skerry.proto.rpc.AclTag;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
-import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.GetAclReply;
 import io.skerry.proto.rpc.GetAclRequest;
 import io.skerry.proto.rpc.GetExtendedAttributeReply;
@@ -26,6 +25,7 @@ import io.skerry.proto.rpc.RemoveExtendedAttributeRequest;
 import io.skerry.proto.rpc.SetAclRequest;
 import io.skerry.proto.rpc.SetExtendedAttributeRequest;
 import io.skerry.proto.rpc.StatReply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,14 +33,14 @@ import java.util.Optional;
 /// Extended attributes and access control lists over the wire.
 public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
   private final Access access;
-  private final GroupCalls calls;
+  private final DelegatedReads reads;
   private final Mutations mutations;
   private final FileCalls files;
 
   /// @param grants for the handles of open files
   public AttributeHandlers(Access access, GroupCalls calls, Mutations mutations, Grants grants) {
     this.access = access;
-    this.calls = calls;
+    this.reads = new DelegatedReads(calls);
     this.mutations = mutations;
     this.files = new FileCalls(access, mutations, grants.readHandles());
   }
@@ -52,19 +52,22 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
         observer,
         "ListExtendedAttributes",
         () -> {
-          FileCalls.Ask ask = files.resolve(request.getFile());
+          Optional<Duration> staleness =
+              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
               new ReadExtendedAttributes(ask.caller(), ask.target(), Optional.empty());
-          return calls.read(
-              ask.place().replica(),
-              view -> {
+          return reads.read(
+              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              (view, index) -> {
                 ListExtendedAttributesReply.Builder reply =
-                    ListExtendedAttributesReply.newBuilder().setIndex(view.index());
+                    ListExtendedAttributesReply.newBuilder().setIndex(index);
                 for (ExtendedAttribute row : query.answer(view)) {
                   reply.addNames(row.name());
                 }
                 return reply.build();
-              });
+              },
+              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
         });
   }
 
@@ -75,17 +78,20 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
         observer,
         "GetExtendedAttribute",
         () -> {
-          FileCalls.Ask ask = files.resolve(request.getFile());
+          Optional<Duration> staleness =
+              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
               new ReadExtendedAttributes(
                   ask.caller(), ask.target(), Optional.of(request.getName()));
-          return calls.read(
-              ask.place().replica(),
-              view ->
+          return reads.read(
+              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              (view, index) ->
                   GetExtendedAttributeReply.newBuilder()
                       .setValue(ByteString.copyFrom(query.answer(view).getFirst().value()))
-                      .setIndex(view.index())
-                      .build());
+                      .setIndex(index)
+                      .build(),
+              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
         });
   }
 
@@ -131,25 +137,28 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   @Override
   public void getAcl(GetAclRequest request, StreamObserver<GetAclReply> observer) {
-    Answers.send(observer, "GetAcl", () -> acl(request.getFile()));
+    Answers.send(observer, "GetAcl", () -> acl(request));
   }
 
-  private GetAclReply acl(FileRef file) {
-    FileCalls.Ask ask = files.resolve(file);
+  private GetAclReply acl(GetAclRequest request) {
+    Optional<Duration> staleness =
+        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+    FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
     FileTarget target = ask.target();
     RootRows rows = access.rows();
-    return calls.read(
-        ask.place().replica(),
-        view -> {
+    return reads.read(
+        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+        (view, index) -> {
           ReadAcl.Lists lists = new ReadAcl(ask.caller(), target).answer(view);
           GetAclReply.Builder reply =
               GetAclReply.newBuilder()
                   .setAttributes(Replies.attributes(lists.inode(), rows))
-                  .setIndex(view.index());
+                  .setIndex(index);
           lists.access().forEach(entry -> reply.addAccess(entry(entry, rows)));
           lists.defaults().forEach(entry -> reply.addDefaults(entry(entry, rows)));
           return reply.build();
-        });
+        },
+        (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
   }
 
   private static AclEntry entry(Acl.Entry entry, RootRows rows) {

@@ -26,7 +26,11 @@ final class DelegatedReads {
   ///
   /// @param lease under which the answer would be kept; 0 for none
   /// @param staleness how old the answer may be; such a one is not delegated
-  record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {}
+  record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
+    static Asked of(FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
+      return new Asked(ask.place().replica(), ask.caller().principal(), lease, staleness);
+    }
+  }
 
   /// A question about one group's rows as of an index.
   @FunctionalInterface

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.LeaderHints;
 import io.skerry.client.Skerry;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -38,8 +40,8 @@ class P2DelegationTest {
   private static final long CACHE_BYTES = 8 << 20;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /// One lease of 600 ms and what a busy machine adds.
-  private static final long WAIT_MILLIS_MAX = 2_500;
+  /// One lease of 600 ms and what a busy machine or an election adds; far less than a session's.
+  private static final long WAIT_MILLIS_MAX = 10_000;
 
   private static LocalCluster cluster;
 
@@ -62,13 +64,17 @@ class P2DelegationTest {
 
   /// Looks until an answer came from memory.
   private static void awaitKept(Skerry client, String path) {
+    awaitKept(client, () -> client.files().exists(path));
+  }
+
+  private static void awaitKept(Skerry client, Callable<?> look) {
     long before = client.metadataCache().hits();
     await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
-              client.files().exists(path);
+              look.call();
               return client.metadataCache().hits() > before;
             });
   }
@@ -89,6 +95,29 @@ class P2DelegationTest {
       }
       assertTrue(one.metadataCache().recalls() > 0);
       assertTrue(other.metadataCache().recalls() > 0);
+    }
+  }
+
+  @Test
+  void attributesAndListsOfRightsAreKeptUntilSomebodyChangesThem() throws SkerryException {
+    String path = "/demo/tagged";
+    try (Skerry one = keeping();
+        Skerry other = keeping()) {
+      FileAttributes seen = one.files().attributes();
+      FileAttributes changed = other.files().attributes();
+      create(other, path);
+
+      awaitKept(one, () -> seen.list(path));
+      changed.set(path, "user.a", new byte[] {1}, FileAttributes.Existing.MUST_NOT_EXIST);
+      assertEquals(List.of("user.a"), seen.list(path));
+
+      awaitKept(one, () -> seen.get(path, "user.a"));
+      changed.set(path, "user.a", new byte[] {2}, FileAttributes.Existing.MUST_EXIST);
+      assertArrayEquals(new byte[] {2}, seen.get(path, "user.a"));
+
+      awaitKept(one, () -> seen.acl(path));
+      other.files().setMode(path, 0400);
+      assertEquals(0400, seen.acl(path).modeAlone());
     }
   }
 

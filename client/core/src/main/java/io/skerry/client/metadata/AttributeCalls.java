@@ -35,7 +35,7 @@ public final class AttributeCalls {
         calls
             .query(
                 path,
-                AttributeServiceGrpc.getListExtendedAttributesMethod(),
+                Cacheable.ATTRIBUTE_NAMES,
                 ListExtendedAttributesRequest.newBuilder()
                     .setFile(path.reference(Links.FOLLOW))
                     .build())
@@ -46,7 +46,7 @@ public final class AttributeCalls {
     return calls
         .query(
             path,
-            AttributeServiceGrpc.getGetExtendedAttributeMethod(),
+            Cacheable.ATTRIBUTE,
             GetExtendedAttributeRequest.newBuilder()
                 .setFile(path.reference(Links.FOLLOW))
                 .setName(name)
@@ -86,9 +86,9 @@ public final class AttributeCalls {
 
   public AccessLists acl(RemotePath path) throws SkerryException {
     GetAclReply reply =
-        calls.query(
+        calls.queryPresent(
             path,
-            AttributeServiceGrpc.getGetAclMethod(),
+            Cacheable.ACL,
             GetAclRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build());
     return new AccessLists(
         StatusTranslation.status(path, reply.getAttributes()),

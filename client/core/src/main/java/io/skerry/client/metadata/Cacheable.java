@@ -2,11 +2,18 @@ package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.FileType;
+import io.skerry.proto.rpc.GetAclReply;
+import io.skerry.proto.rpc.GetAclRequest;
+import io.skerry.proto.rpc.GetExtendedAttributeReply;
+import io.skerry.proto.rpc.GetExtendedAttributeRequest;
+import io.skerry.proto.rpc.ListExtendedAttributesReply;
+import io.skerry.proto.rpc.ListExtendedAttributesRequest;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
@@ -89,6 +96,37 @@ public record Cacheable<Q extends Message, R extends Message>(
       new Cacheable<>(
           NamespaceServiceGrpc.getOpenFileMethod(),
           CONTENT,
+          (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
+          (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
+          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> false,
+          (request, reply) -> List.of());
+
+  static final Cacheable<ListExtendedAttributesRequest, ListExtendedAttributesReply>
+      ATTRIBUTE_NAMES =
+          new Cacheable<>(
+              AttributeServiceGrpc.getListExtendedAttributesMethod(),
+              NAMES,
+              (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
+              (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
+              reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+              reply -> false,
+              (request, reply) -> List.of());
+
+  static final Cacheable<GetExtendedAttributeRequest, GetExtendedAttributeReply> ATTRIBUTE =
+      new Cacheable<>(
+          AttributeServiceGrpc.getGetExtendedAttributeMethod(),
+          NAMES,
+          (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
+          (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
+          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> false,
+          (request, reply) -> List.of());
+
+  static final Cacheable<GetAclRequest, GetAclReply> ACL =
+      new Cacheable<>(
+          AttributeServiceGrpc.getGetAclMethod(),
+          NAMES,
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),

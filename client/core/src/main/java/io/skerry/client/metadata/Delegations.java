@@ -114,6 +114,11 @@ public final class Delegations implements AutoCloseable {
         : Optional.empty();
   }
 
+  /// Whether no answer is older than its question.
+  boolean linearizable() {
+    return staleness.isZero();
+  }
+
   /// Asked to forget, from now on, before others change what this client has been told.
   public void keeper(AnswerKeeper wanted) {
     keeper = Optional.of(wanted);

@@ -56,6 +56,14 @@ public final class MetadataCalls {
     }
   }
 
+  /// The same for what callers change and write back: never an answer of some age.
+  <Q extends Message, R extends Message> R queryPresent(
+      RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
+    return delegations.filter(Delegations::linearizable).isPresent()
+        ? query(path, kind, request)
+        : query(path, kind.method(), request);
+  }
+
   /// Until when an answer of {@link #query} may be given again by somebody else; a moment that has
   /// passed if it may not.
   long keptUntilNanos(RemotePath path, Message request, Message answer) {
