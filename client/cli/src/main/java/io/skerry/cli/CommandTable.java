@@ -31,6 +31,7 @@ import io.skerry.cli.admin.NamespaceInline;
 import io.skerry.cli.admin.NamespaceList;
 import io.skerry.cli.admin.NamespaceQuota;
 import io.skerry.cli.admin.NamespaceShow;
+import io.skerry.cli.admin.NamespaceSites;
 import io.skerry.cli.admin.NamespaceTrash;
 import io.skerry.cli.admin.NamespaceVoters;
 import io.skerry.cli.admin.NodeCommand;
@@ -97,6 +98,7 @@ import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
 import io.skerry.cli.setup.BackupRestore;
+import io.skerry.cli.setup.BackupSalvage;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.NodeSimulate;
@@ -232,6 +234,7 @@ final class CommandTable {
                 .addSubcommand("grant", new NamespaceGrant(handed))
                 .addSubcommand("quota", new NamespaceQuota(handed))
                 .addSubcommand("home", new NamespaceHome(handed))
+                .addSubcommand("sites", new NamespaceSites(handed))
                 .addSubcommand("voters", new NamespaceVoters(handed))
                 .addSubcommand("inline", new NamespaceInline(handed))
                 .addSubcommand("coding", new NamespaceCoding(handed))
@@ -294,6 +297,7 @@ final class CommandTable {
                 .addSubcommand("create", new BackupCreate(handed))
                 .addSubcommand("list", new BackupList(handed))
                 .addSubcommand("release", new BackupRelease(handed))
+                .addSubcommand("salvage", new BackupSalvage(handed))
                 .addSubcommand("restore", new BackupRestore(handed))
                 .addSubcommand("accept", new BackupAccept(handed)));
   }

@@ -6,6 +6,7 @@ import io.skerry.client.metadata.KeyCalls;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.SiteCopies;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,16 @@ public final class ClusterAdmin {
   /// @param site of a metadata server; empty: any
   public NamespaceStatus setHomeSite(String namespace, String site) throws SkerryException {
     return calls.policies().setHomeSite(namespace, site);
+  }
+
+  /// Binds contents to other sites, or to other numbers of copies there. Returns at once, with the
+  /// first namespace; [#health] shows how far they have moved.
+  ///
+  /// @param namespaces all that are bound to the same sites now
+  /// @param minCopies that a write waits for; 0: as before
+  public NamespaceStatus setSites(List<String> namespaces, SiteCopies sites, int minCopies)
+      throws SkerryException {
+    return calls.policies().setSites(namespaces, sites, minCopies);
   }
 
   /// Says which metadata servers vote in the group of a namespace, and so of all that share it; the

@@ -8,5 +8,12 @@ package io.skerry.client;
 /// @param inodes files, directories and other things, the directory itself among them
 /// @param quotaBytes 0: no limit
 /// @param quotaInodes 0: no limit
+/// @param counting whether what was there before is still being counted: the sums are too small
 public record DirectoryQuotaStatus(
-    String name, long inode, long contentBytes, long inodes, long quotaBytes, long quotaInodes) {}
+    String name,
+    long inode,
+    long contentBytes,
+    long inodes,
+    long quotaBytes,
+    long quotaInodes,
+    boolean counting) {}

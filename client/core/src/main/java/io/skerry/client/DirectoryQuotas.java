@@ -24,7 +24,8 @@ public final class DirectoryQuotas {
   /// Limits what a directory may hold; for administrators. What is there stays, even if it is more.
   /// Without limits it goes on being counted.
   ///
-  /// @param directory holds some thousand files at most when it gets its first quota
+  /// @param directory if it has more than some thousand files and no quota yet, it is counted in
+  ///   the background first: {@link DirectoryQuotaStatus#counting}
   /// @param bytes content of all files; 0: no limit
   /// @param inodes files, directories and other things; 0: no limit
   public void set(String directory, long bytes, long inodes) throws SkerryException {

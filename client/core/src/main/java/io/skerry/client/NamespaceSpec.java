@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// @param mode of the root directory; 0: 0755
 /// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
 /// @param compression of what is written
-/// @param sites where the copies lie, for ever
+/// @param sites where the copies lie
 /// @param ownGroup whether a metadata group is made for it alone
 public record NamespaceSpec(
     String name,

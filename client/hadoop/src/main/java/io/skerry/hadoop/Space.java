@@ -61,7 +61,13 @@ final class Space {
     SpaceStatus all = files.space(ClusterPaths.namespace(path));
     return Optional.of(
         new DirectoryQuotaStatus(
-            path, inode, all.contentBytes(), all.inodes(), all.quotaBytes(), all.quotaInodes()));
+            path,
+            inode,
+            all.contentBytes(),
+            all.inodes(),
+            all.quotaBytes(),
+            all.quotaInodes(),
+            /* counting= */ false));
   }
 
   /// Limits a namespace or directory. As in HDFS, -1 lifts a limit and the largest number keeps it.

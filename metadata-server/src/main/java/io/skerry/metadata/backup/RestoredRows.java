@@ -35,6 +35,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
@@ -104,7 +105,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
           Optional.of(row);
       case FeedBatch _, FileKey _, Fragmented _, FormerKey _, InlineBytes _, LinkName _ ->
           Optional.of(row);
-      case Lock _, LockHolding _, MasterKeyUse _, Namespace _, Node _ -> Optional.of(row);
+      case Lock _, LockHolding _, MasterKeyUse _, Namespace _, Node _, Recount _ ->
+          Optional.of(row);
       case RevokedToken _, Trashed _, User _, UserGroup _, DirectoryQuota _ -> Optional.of(row);
     };
   }
@@ -127,7 +129,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, CODED_BYTES, INLINE_BYTES, HELD_BYTES -> 0;
       case TRASH, TRASH_GONE, ROOM_WANTED, INODES_WANTED -> 0;
-      case KEYS_REWRAPPED, KEYS_UNDER, DIRECTORY_QUOTAS -> 0;
+      case KEYS_REWRAPPED, KEYS_UNDER, DIRECTORY_QUOTAS, RECOUNTED -> 0;
     };
   }
 

@@ -3,9 +3,13 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.DirectoryQuotaRow;
+import io.skerry.proto.stored.RecountRow;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.Optional;
 
 /// Rows of directories' quotas.
 final class QuotaRows {
@@ -21,6 +25,21 @@ final class QuotaRows {
         .setBytes(r.bytes())
         .setInodes(r.inodes())
         .build();
+  }
+
+  static MessageLite message(Recount r) {
+    return RecountRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setDirectory(r.directory().value())
+        .setAfter(r.after().map(Name::value).orElse(""))
+        .build();
+  }
+
+  static Row recount(RecountRow r) {
+    return new Recount(
+        r.getNamespace(),
+        new InodeId(r.getDirectory()),
+        Optional.of(r.getAfter()).filter(name -> !name.isEmpty()).map(Name::new));
   }
 
   static Row quota(DirectoryQuotaRow r) {

@@ -62,6 +62,7 @@ import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
 import io.skerry.proto.stored.PlacementGroupRow;
+import io.skerry.proto.stored.RecountRow;
 import io.skerry.proto.stored.RevokedTokenRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
@@ -120,6 +121,7 @@ final class RowDecoder {
       case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
       case FEED -> FeedRows.batch(FeedRow.parseFrom(body));
+      case RECOUNT -> QuotaRows.recount(RecountRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
       case JOB_PAUSE -> JobRows.pause(JobPauseRow.parseFrom(body));

@@ -38,6 +38,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
@@ -115,6 +116,7 @@ final class RowEncoder {
       case Session r -> session(r);
       case Sweep r -> sweep(r);
       case Token r -> TokenRows.message(r);
+      case Recount r -> QuotaRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
       case JobPause r -> JobRows.message(r);

@@ -36,6 +36,9 @@ public record AddPlacementGroups(List<List<Integer>> memberships, boolean stripe
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
+    if (!sites.anywhere() && SiteRules.boundTo(state, sites).isEmpty()) {
+      return Outcome.done(); // planned before the sites were changed
+    }
     List<Long> ids = new ArrayList<>();
     for (List<Integer> members : memberships) {
       requireStorageNodes(state, members);

@@ -34,7 +34,7 @@ public record CreateNamespace(
   private static final int MODE_DEFAULT = 0755;
   private static final int COPIES_DEFAULT = 3;
   private static final int MIN_COPIES_DEFAULT = 2;
-  private static final int COPIES_MAX = 9;
+  static final int COPIES_MAX = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
 
   /// Of the policy's `inlineBytes`, where 0 means none: takes the default.
@@ -56,6 +56,7 @@ public record CreateNamespace(
     Namespace.Policy complete = complete();
     if (!complete.sites().anywhere()) {
       FormatLevels.require(state, FormatLevel.SECOND, "A namespace with sites");
+      SiteRules.requireArrived(state, complete.sites());
     }
     SiteRules.requireNodes(state, complete.sites());
     SiteRules.requireKept(complete);

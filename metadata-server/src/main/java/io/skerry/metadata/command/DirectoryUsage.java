@@ -31,6 +31,9 @@ final class DirectoryUsage {
   /// Files that another directory counts now.
   private final Set<InodeId> moved = new TreeSet<>();
 
+  /// Whether something has moved that may have been inside of a first quota all the time.
+  private boolean overBorder;
+
   /// What has come to one directory, without what those below it count themselves.
   private static final class Sum {
     private final int namespace;
@@ -53,9 +56,10 @@ final class DirectoryUsage {
   ///
   /// @param own where the command has written
   /// @param before the state below
+  /// @param limited whether it may be refused for what it adds
   /// @throws RejectedException if a directory would hold more than it may and more than before, or
   ///   too much would have to be counted anew
-  static void settle(Overlay own, StateReader before) throws RejectedException {
+  static void settle(Overlay own, StateReader before, boolean limited) throws RejectedException {
     if (own.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0))
         .filter(n -> n.last() > 0)
         .isEmpty()) {
@@ -65,17 +69,36 @@ final class DirectoryUsage {
     usage.places();
     usage.inodes();
     usage.extents();
-    usage.write();
+    usage.write(limited);
   }
 
   /// Whatever has got a name is counted where its directory is.
   private void places() throws RejectedException {
     QuotaTrees trees = new QuotaTrees(own);
-    for (Dentry entry : EntryChanges.of(own.changed(Table.DENTRY), before).come()) {
-      Inode directory = own.get(Inode.key(entry.namespace(), entry.parent())).orElseThrow();
+    EntryChanges entries = EntryChanges.of(own.changed(Table.DENTRY), before);
+    for (Dentry entry : entries.come()) {
+      long quota = quotaAround(entry);
       Inode child = own.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
-      trees.count(child, directory.extras().quota());
+      // One that had names on both sides when a border came may be renamed on either.
+      boolean stays =
+          !child.directory()
+              && child.links() > 1
+              && (quota == 0 || quota != RecountStep.counting(own, entry.namespace()))
+              && entries.gone().stream()
+                  .anyMatch(old -> old.child().equals(entry.child()) && quotaAround(old) == quota);
+      if (stays || child.extras().quota() == quota) {
+        continue;
+      }
+      if (before.get(child.key()).isPresent() && trees.countLater(child, quota)) {
+        overBorder = true;
+      } else {
+        trees.count(child, quota);
+      }
     }
+  }
+
+  private long quotaAround(Dentry entry) {
+    return quota(own.get(Inode.key(entry.namespace(), entry.parent())));
   }
 
   @SuppressWarnings("unchecked") // a key of the table of inodes names inodes only
@@ -102,7 +125,7 @@ final class DirectoryUsage {
     return inode.map(it -> it.extras().quota()).orElse(0L);
   }
 
-  /// Of one that was counted anew, which has few extents.
+  /// Of one that was counted anew.
   private static long bytes(StateReader state, Inode inode) {
     return state.scan(Extent.of(inode.namespace(), inode.id()), Integer.MAX_VALUE).stream()
         .mapToLong(Extent::length)
@@ -139,7 +162,7 @@ final class DirectoryUsage {
     }
   }
 
-  private void write() throws RejectedException {
+  private void write(boolean limited) throws RejectedException {
     QuotaTrees trees = new QuotaTrees(own);
     for (Sum sum : sums.values()) {
       if (sum.bytes != 0 || sum.inodes != 0) {
@@ -150,7 +173,7 @@ final class DirectoryUsage {
       if (row.inodes() == 0) {
         own.delete(row.key());
         own.add(Counter.Kind.DIRECTORY_QUOTAS, 0, -1);
-      } else if (exceeded(row, before)) {
+      } else if (limited && !overBorder && exceeded(row, before)) {
         throw new RejectedException(ErrorCode.QUOTA_EXCEEDED, words(row));
       }
     }

@@ -34,6 +34,7 @@ final class QuotaTrees {
     if (top.extras().quota() == quota) {
       return;
     }
+
     Deque<Inode> rest = new ArrayDeque<>(List.of(top));
     while (!rest.isEmpty()) {
       Inode inode = rest.pop();
@@ -54,7 +55,31 @@ final class QuotaTrees {
     }
   }
 
-  private int extents(Inode inode) {
+  /// The same in the background, if that is as good.
+  ///
+  /// @return whether it is
+  boolean countLater(Inode top, long quota) throws RejectedException {
+    long counting = RecountStep.counting(state, top.namespace());
+    boolean later = counting != 0 && overBorder(top, quota, counting);
+    if (later) {
+      new RecountWalk(state, counting, /* rowsMax= */ 0).count(top, quota);
+    }
+    return later;
+  }
+
+  /// Whether an inode goes to the quota that is being counted from the one around it, or back. That
+  /// border may still lie anywhere, and crossing it changes no other sum.
+  private boolean overBorder(Inode inode, long to, long counting) {
+    long from = inode.extras().quota();
+    return state
+        .get(DirectoryQuota.key(inode.namespace(), new InodeId(counting)))
+        .filter(
+            row ->
+                (from == counting && to == row.outer()) || (from == row.outer() && to == counting))
+        .isPresent();
+  }
+
+  int extents(Inode inode) {
     return inode.directory() || inode.size() == 0
         ? 0
         : state.scan(Extent.of(inode.namespace(), inode.id()), COUNTED_MAX).size();
@@ -89,10 +114,15 @@ final class QuotaTrees {
   }
 
   /// A directory with a quota takes its sums along.
-  private void moveUnder(Inode directory, long quota) {
+  void moveUnder(Inode directory, long quota) throws RejectedException {
     DirectoryQuota row =
         state.get(DirectoryQuota.key(directory.namespace(), directory.id())).orElseThrow();
     if (row.outer() != quota) {
+      if (RecountStep.counting(state, row.namespace()) == directory.id().value()) {
+        throw new RejectedException(
+            ErrorCode.CROSS_NAMESPACE,
+            "A directory cannot come under another quota while its own is being counted");
+      }
       add(row.namespace(), row.outer(), -row.bytes(), -row.inodes());
       add(row.namespace(), quota, row.bytes(), row.inodes());
       state.put(row.withOuter(quota));

@@ -8,6 +8,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
@@ -35,8 +36,27 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       long outer = inode.extras().quota();
       state.put(new DirectoryQuota(inode.namespace(), inode.id(), outer, limits, 0, 0));
       state.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
-      new QuotaTrees(state).count(inode, inode.id().value());
+      count(state, inode);
     }
     return Outcome.done(inode.id().value());
+  }
+
+  private static void count(Overlay state, Inode top) throws RejectedException {
+    long quota = top.id().value();
+    RecountWalk walk = new RecountWalk(state, quota, QuotaTrees.COUNTED_MAX);
+    if (walk.count(top, quota)) {
+      if (walk.namesElsewhere()) {
+        throw new RejectedException(
+            ErrorCode.CROSS_NAMESPACE, "A file in it has a name outside, too: copy that one");
+      }
+      return;
+    }
+    FormatLevels.require(state, FormatLevel.THIRD, "A first quota for a large directory");
+    if (RecountStep.counting(state, top.namespace()) != 0) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Another large directory of this namespace is being counted for its quota; try later");
+    }
+    state.put(new Counter(Counter.Kind.RECOUNTED, top.namespace(), quota));
   }
 }

@@ -38,7 +38,7 @@ final class Usage {
       return tooMany.get();
     }
     try {
-      DirectoryUsage.settle(own, before);
+      DirectoryUsage.settle(own, before, !(command instanceof RecountStep));
     } catch (RejectedException e) {
       return e.outcome();
     }

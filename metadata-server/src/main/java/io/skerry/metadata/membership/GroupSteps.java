@@ -4,6 +4,7 @@ import io.skerry.metadata.command.AdoptRoot;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.ForgetNode;
+import io.skerry.metadata.command.RecountStep;
 import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Debt;
@@ -39,6 +40,11 @@ public final class GroupSteps {
 
   /// Steps of one run, so that other loops get their turn.
   private static final int STEPS_MAX = 64;
+
+  /// At most 16,000 inodes a second for each namespace.
+  private static final int RECOUNT_STEPS = 32;
+
+  private static final int RECOUNT_ROWS = 500;
 
   /// Chunks that one step of a sweep looks at.
   private static final int SWEEP_CHUNKS = 4_096;
@@ -141,6 +147,24 @@ public final class GroupSteps {
             rows.nodesEver(),
             rows.placementGroups(),
             changed));
+  }
+
+  /// Counts large directories that have got their first quota.
+  void recount() throws InterruptedException, ExecutionException, TimeoutException {
+    for (Namespace namespace : directory.current().namespaces()) {
+      for (int step = 0; step < RECOUNT_STEPS && counting(namespace); step++) {
+        ServiceCommands.submit(replica, new RecountStep(namespace.id(), RECOUNT_ROWS));
+      }
+    }
+  }
+
+  private boolean counting(Namespace namespace) {
+    if (namespace.group() != replica.group() || !replica.leading()) {
+      return false;
+    }
+    try (View view = replica.appliedView()) {
+      return RecountStep.counting(view, namespace.id()) != 0;
+    }
   }
 
   /// Of this group.

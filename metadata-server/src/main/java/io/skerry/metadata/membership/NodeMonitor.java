@@ -126,6 +126,9 @@ public final class NodeMonitor {
         rows.placementGroups().stream()
             .filter(pg -> pg.keeps(kind.copies(), kind.sites()))
             .toList();
+    if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(kind.sites()))) {
+      return new AddPlacementGroups(List.of()); // nodes of a new site get those that move there
+    }
     return new AddPlacementGroups(
         PlacementGroupPlanner.plan(
             rows.nodes(), existing, kind.copies(), kind.sites(), rules.placementGroupsPerNode()),

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,7 +145,38 @@ final class RepairReport {
               "the new members fetch from the others",
               ""));
     }
+    misplaced().ifPresent(problems::add);
     return problems;
+  }
+
+  /// Groups whose sites have changed, until each site has its copies and no other has any.
+  private Optional<HealthCheck.Problem> misplaced() {
+    List<PlacementGroup> moving = rows.placementGroups().stream().filter(this::misplaced).toList();
+    if (moving.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HealthCheck.Problem(
+            "placement groups",
+            "%d are not yet at the sites that they are bound to, %d copies still to be made: %s"
+                .formatted(moving.size(), replacements(moving), named(moving)),
+            "copies are made at their sites, and then deleted at others",
+            "if it stays so: make room at their sites; start or remove nodes that are down"));
+  }
+
+  private boolean misplaced(PlacementGroup group) {
+    if (group.sites().anywhere()) {
+      return false;
+    }
+    SiteCopies members = rows.sitesOf(group.nodes());
+    SiteCopies filled =
+        rows.sitesOf(
+            group.members().stream()
+                .filter(member -> member.state() != State.FILLING)
+                .map(PlacementGroup.Member::node)
+                .toList());
+    return !members.names().stream().allMatch(group.sites()::allows)
+        || !filled.covers(group.sites());
   }
 
   /// Members that are up and have every chunk of before.

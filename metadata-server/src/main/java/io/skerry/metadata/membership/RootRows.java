@@ -21,6 +21,7 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -264,5 +265,11 @@ public final class RootRows {
         .map(pause -> Duration.ofMillis(pause.untilMillis() - nowMillis))
         .findFirst()
         .orElse(Duration.ZERO);
+  }
+
+  /// Where some nodes stand.
+  SiteCopies sitesOf(List<Integer> ids) {
+    return new SiteCopies(
+        ids.stream().flatMap(id -> node(id).stream()).map(node -> node.place().site()).toList());
   }
 }

@@ -48,7 +48,9 @@ public record Counter(Kind kind, int scope, long last) implements Row {
     /// Directories with a quota in the group.
     DIRECTORY_QUOTAS(26),
     /// Bytes of a namespace's chunks that lie in fragments.
-    CODED_BYTES(29);
+    CODED_BYTES(29),
+    /// The directory of a namespace whose first quota is being counted: its inode.
+    RECOUNTED(30);
 
     private final int number;
 

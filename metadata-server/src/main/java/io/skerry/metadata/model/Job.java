@@ -11,7 +11,8 @@ public enum Job {
   SCRUB(3, "scrub", "reads all that storage nodes hold and finds damage"),
   COMPACTION(4, "compaction", "puts files together that lie in many pieces"),
   CODING(5, "coding", "turns old copies into fragments where a namespace wants it"),
-  RECLAIM(6, "reclaim", "gives back the room of what was deleted");
+  RECLAIM(6, "reclaim", "gives back the room of what was deleted"),
+  RECOUNT(7, "recount", "counts what large directories hold that have got their first quota");
 
   private final int number;
   private final String word;

@@ -94,6 +94,18 @@ public record Namespace(
           SiteCopies.ANYWHERE);
     }
 
+    Policy withSites(SiteCopies bound, int awaited) {
+      return new Policy(
+          bound.ofCopies().size(),
+          awaited,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          coding,
+          bound);
+    }
+
     Policy withInlineBytes(int changed) {
       return new Policy(
           copies, minCopies, blockBytes, chunkBytes, changed, compression, coding, sites);
@@ -222,6 +234,11 @@ public record Namespace(
   /// The same with old contents kept in another way.
   public Namespace withCoding(Optional<CodingRule> changed) {
     return with(policy.withCoding(changed), quota, trashSeconds);
+  }
+
+  /// The same with as many copies as these sites have.
+  public Namespace withSites(SiteCopies bound, int minCopies) {
+    return with(policy.withSites(bound, minCopies), quota, trashSeconds);
   }
 
   public static RowKey<Namespace> key(int id) {

@@ -3,6 +3,7 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /// A replica set: every chunk belongs to one, and its members hold the chunk. Groups of one stripe
 /// hold fragments of the same chunks, each one of them; so no node is in two of them.
@@ -11,7 +12,7 @@ import java.util.Optional;
 /// @param copies full members that it should have
 /// @param members in the order in which they came, each node once
 /// @param stripe the first group of its stripe; 0: it holds whole chunks
-/// @param sites where its members stand, for ever
+/// @param sites where its members shall stand; none is added anywhere else
 public record PlacementGroup(
     int id, int epoch, int copies, List<Member> members, int stripe, SiteCopies sites)
     implements Row {
@@ -142,6 +143,19 @@ public record PlacementGroup(
   /// The same, bound to sites.
   public PlacementGroup at(SiteCopies bound) {
     return new PlacementGroup(id, epoch, copies, members, stripe, bound);
+  }
+
+  /// The next epoch: the same members, which shall stand at other sites.
+  public PlacementGroup movedTo(SiteCopies bound) {
+    return new PlacementGroup(id, epoch + 1, bound.ofCopies().size(), members, stripe, bound);
+  }
+
+  /// Whether the full members are just those that its sites want.
+  ///
+  /// @param site of a node
+  public boolean inPlace(IntFunction<String> site) {
+    return sites.anywhere()
+        || sites.equals(new SiteCopies(full().stream().map(site::apply).toList()));
   }
 
   /// Whether it is of the kind that holds whole chunks in so many copies at these sites.

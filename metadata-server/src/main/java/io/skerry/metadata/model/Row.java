@@ -14,6 +14,7 @@ public sealed interface Row
         Dentry,
         Detached,
         DirectoryQuota,
+        Recount,
         Divergence,
         ExtendedAttribute,
         Extent,

@@ -45,7 +45,8 @@ public enum Table {
   MASTER_KEY(42),
   DIRECTORY_QUOTA(43),
   JOB_PAUSE(44),
-  METADATA_GROUP(45);
+  METADATA_GROUP(45),
+  RECOUNT(46);
 
   private final int number;
 

@@ -222,9 +222,14 @@ public final class BalancePlanner {
     return NodeFill.band(source.used(), rule.band());
   }
 
+  private String site(int node) {
+    return Optional.ofNullable(fills.get(node)).map(it -> it.node().place().site()).orElse("");
+  }
+
   /// Whether the group is whole, and the node stays in enough others.
   private boolean movable(PlacementGroup group, NodeFill source) {
     return group.full().size() == group.copies()
+        && group.inPlace(this::site)
         && !moved.containsKey(group.id())
         && group.full().contains(source.id())
         && groupsOf(source.id()).stream()

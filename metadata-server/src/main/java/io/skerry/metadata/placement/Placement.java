@@ -8,8 +8,8 @@ import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -64,13 +64,13 @@ public final class Placement {
   /// Members up before sites spanned; -1 if too few are up.
   private static long score(
       PlacementGroup group, Namespace.Policy policy, SortedMap<Integer, String> sites) {
-    SortedSet<String> spanned = new TreeSet<>();
+    Set<String> spanned = new TreeSet<>();
     int up = 0;
     for (PlacementGroup.Member member : group.members()) {
       Optional<String> site = Optional.ofNullable(sites.get(member.node()));
       if (member.writes() && site.isPresent()) {
         up++;
-        spanned.add(site.get());
+        site.filter(policy.sites()::allows).ifPresent(spanned::add);
       }
     }
     // Members beyond the policy's copies are no gain, so a larger group does not win by its size.

@@ -4,15 +4,15 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// back only when the group needs it: when the one that fills for it, or another, is lost.
 ///
 /// Of a group that is bound to sites, the members at each site are planned as a group of their own.
+/// When its sites have changed, none gives a copy up before all have theirs (ADR 0078).
 ///
 /// Nothing here gives up a copy: surplus copies are judged chunk by chunk when they are swept.
 public final class RepairPlanner {
@@ -66,7 +67,14 @@ public final class RepairPlanner {
     known.forEach(node -> nodes.put(node.id(), node));
     for (PlacementGroup group : groups) {
       group.writers().forEach(node -> load.merge(node, 1, Integer::sum));
-      group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
+      // Where nobody has everything, a lost chunk may keep members filling for ever: they must not
+      // keep other groups waiting.
+      if (group.striped()
+          || group.members().stream()
+              .anyMatch(
+                  member -> member.state() != State.FILLING && !sight.out().test(member.node()))) {
+        group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
+      }
     }
   }
 
@@ -88,10 +96,10 @@ public final class RepairPlanner {
   /// Whether every group has full members on sound nodes only, as many as copies, so that a plan
   /// would change nothing: true nearly always, and far cheaper to see.
   public static boolean atRest(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
-    Set<Integer> sound = new TreeSet<>();
+    Map<Integer, String> sound = new TreeMap<>();
     for (Node node : nodes) {
       if (node.takesData() && !out.test(node.id())) {
-        sound.add(node.id());
+        sound.put(node.id(), node.place().site());
       }
     }
     return groups.stream()
@@ -101,7 +109,8 @@ public final class RepairPlanner {
                     && group.members().stream()
                         .allMatch(
                             member ->
-                                member.state() == State.FULL && sound.contains(member.node())));
+                                member.state() == State.FULL && sound.containsKey(member.node()))
+                    && group.inPlace(node -> sound.getOrDefault(node, "")));
   }
 
   private List<PlacementGroup> mostUrgentFirst(List<PlacementGroup> groups) {
@@ -117,17 +126,34 @@ public final class RepairPlanner {
     List<Member> members = new ArrayList<>(group.members());
     if (group.sites().anywhere()) {
       new Draft(group, members, group.copies(), node -> true).advance();
-    }
-    for (String site : group.sites().names()) {
-      new Draft(group, members, group.sites().at(site), node -> standsAt(node, site)).advance();
+    } else {
+      advanceSites(group, members);
     }
     return members.equals(group.members()) ? Optional.empty() : Optional.of(group.changed(members));
   }
 
-  private boolean standsAt(int node, String site) {
-    return Optional.ofNullable(nodes.get(node))
-        .filter(it -> it.place().site().equals(site))
-        .isPresent();
+  private void advanceSites(PlacementGroup group, List<Member> members) {
+    SiteCopies wanted = group.sites();
+    SiteCopies there =
+        new SiteCopies(group.full().stream().filter(this::soundAndUp).map(this::site).toList());
+    boolean arrived = there.covers(wanted);
+    SiteCopies kept =
+        new SiteCopies(group.full().stream().filter(this::sound).map(this::site).toList());
+    for (String site : wanted.names()) {
+      // A site does not shrink while a member there is down: that might be the one that stays.
+      int copies =
+          arrived && kept.at(site) == there.at(site)
+              ? wanted.at(site)
+              : Math.max(wanted.at(site), kept.at(site));
+      new Draft(group, members, copies, node -> site(node).equals(site)).advance();
+    }
+    if (arrived) {
+      new Draft(group, members, 0, node -> !wanted.allows(site(node))).advance();
+    }
+  }
+
+  private String site(int node) {
+    return Optional.ofNullable(nodes.get(node)).map(it -> it.place().site()).orElse("");
   }
 
   private boolean sound(int node) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.FileTarget;
+import io.skerry.metadata.command.RecountStep;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.RejectedException;
@@ -12,7 +13,8 @@ import java.util.Optional;
 /// The nearest directory with a quota that counts a file or directory.
 public record FindQuota(Caller caller, FileTarget target) {
   /// @param name of the directory; empty once it is removed
-  public record Found(DirectoryQuota row, String name) {}
+  /// @param counting whether what was there before the quota is still being counted
+  public record Found(DirectoryQuota row, String name, boolean counting) {}
 
   /// Empty if no directory on the way has one.
   public Optional<Found> answer(StateReader state) throws RejectedException {
@@ -26,8 +28,9 @@ public record FindQuota(Caller caller, FileTarget target) {
             .get(Inode.key(inode.namespace(), directory))
             .map(found -> found.extras().name())
             .orElse("");
+    boolean counting = RecountStep.counting(state, inode.namespace()) == directory.value();
     return state
         .get(DirectoryQuota.key(inode.namespace(), directory))
-        .map(row -> new Found(row, name));
+        .map(row -> new Found(row, name, counting));
   }
 }

@@ -54,6 +54,7 @@ import io.skerry.proto.rpc.SetCompressionRequest;
 import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
+import io.skerry.proto.rpc.SetSitesRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.rpc.UpgradeReply;
@@ -180,6 +181,12 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void setHome(SetHomeRequest request, StreamObserver<NamespaceReply> observer) {
     String what = request.getNamespace() + ' ' + request.getSite();
     change(observer, "SetHome", what, () -> namespaces.settle(request));
+  }
+
+  @Override
+  public void setSites(SetSitesRequest request, StreamObserver<NamespaceReply> observer) {
+    String what = request.getNamespacesList() + " " + request.getSitesList();
+    change(observer, "SetSites", what, () -> namespaces.move(request));
   }
 
   @Override

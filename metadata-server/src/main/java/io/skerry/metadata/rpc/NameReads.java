@@ -54,7 +54,7 @@ final class NameReads {
     long lease = request.getDelegationLease();
     StatReply reply =
         reads.read(
-            asked(ask, lease, staleness),
+            DelegatedReads.Asked.of(ask, lease, staleness),
             (rows, index) -> lease == 0 ? found(query, rows, index) : look(query, rows, index),
             new Places(request.getPlace()));
     if (reply.getAbsent() && !reply.hasDelegated()) {
@@ -81,12 +81,6 @@ final class NameReads {
     public StatReply place(StatReply reply, Delegated granted) {
       return reply.toBuilder().setPlace(granted).build();
     }
-  }
-
-  private static DelegatedReads.Asked asked(
-      FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
-    return new DelegatedReads.Asked(
-        ask.place().replica(), ask.caller().principal(), lease, staleness);
   }
 
   private StatReply found(Lookup query, StateReader rows, long index) throws RejectedException {
@@ -131,6 +125,7 @@ final class NameReads {
                 reply
                     .setDirectory(found.row().directory().value())
                     .setName(found.name())
+                    .setCounting(found.counting())
                     .setBytes(found.row().bytes())
                     .setInodes(found.row().inodes())
                     .setBytesMax(found.row().limits().bytes())
@@ -151,7 +146,7 @@ final class NameReads {
     boolean namesOnly = request.getNamesOnly();
     ListDirectory query = new ListDirectory(ask.caller(), ask.target(), after, limit, namesOnly);
     return reads.read(
-        asked(ask, request.getDelegationLease(), staleness),
+        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
         (rows, index) -> Replies.page(query.answer(rows), access.rows(), index, namesOnly),
         (page, granted) -> page.toBuilder().setDelegated(granted).build());
   }

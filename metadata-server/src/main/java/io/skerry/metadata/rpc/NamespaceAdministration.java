@@ -11,6 +11,7 @@ import io.skerry.metadata.command.SetCompression;
 import io.skerry.metadata.command.SetHome;
 import io.skerry.metadata.command.SetInline;
 import io.skerry.metadata.command.SetQuota;
+import io.skerry.metadata.command.SetSites;
 import io.skerry.metadata.command.SetTrash;
 import io.skerry.metadata.command.SetVoters;
 import io.skerry.metadata.membership.Adoption;
@@ -32,6 +33,7 @@ import io.skerry.proto.rpc.SetCompressionRequest;
 import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
+import io.skerry.proto.rpc.SetSitesRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.types.Coding;
@@ -157,6 +159,14 @@ final class NamespaceAdministration {
   NamespaceReply settle(SetHomeRequest request) {
     return changed(
         request.getId(), caller -> new SetHome(caller, request.getNamespace(), request.getSite()));
+  }
+
+  /// Says where contents lie.
+  NamespaceReply move(SetSitesRequest request) {
+    SiteCopies sites = new SiteCopies(request.getSitesList());
+    return changed(
+        request.getId(),
+        caller -> new SetSites(caller, request.getNamespacesList(), sites, request.getMinCopies()));
   }
 
   /// Says which servers vote in its group.

@@ -37,6 +37,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.Row;
@@ -326,6 +327,7 @@ public final class SampleRows {
               List.of(
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
+          new Recount(3, new InodeId(44), Optional.of(new Name("a"))),
           LOCK,
           new LockHolding(77, 9, 3, new InodeId(17), 2));
 

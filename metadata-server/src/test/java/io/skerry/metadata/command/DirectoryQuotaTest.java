@@ -7,6 +7,7 @@ import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
@@ -15,8 +16,15 @@ import io.skerry.metadata.query.FileSystemSpace;
 import io.skerry.metadata.query.FindQuota;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryQuotaTest {
   private final Scene scene = new Scene();
@@ -153,14 +161,101 @@ class DirectoryQuotaTest {
     }
     limit("a", 1 << 20, 0);
     scene.rejected(ErrorCode.CROSS_NAMESPACE, move("large", "a/large"));
-    scene.rejected(
-        ErrorCode.CROSS_NAMESPACE,
-        new SetDirectoryQuota(ADMIN, at("large"), new Namespace.Quota(1, 0)));
+
     scene.done(move("large", "elsewhere"));
     tree("grown", 1 << 20);
     scene.directory(ALICE, "grown/d", 0755);
     scene.done(move("grown", "a/grown"));
     assertEquals(List.of(0L, 3L), held("a"));
+  }
+
+  /// Makes more files below a directory than one command counts, first in its order.
+  private void enlarge(String path) {
+    scene.directory(ALICE, path + "/0", 0755);
+    for (int i = 0; i < QuotaTrees.COUNTED_MAX; i++) {
+      scene.file(ALICE, path + "/0/f" + i, 0644);
+    }
+  }
+
+  private boolean step(int rows) {
+    return scene.done(new RecountStep(NAMESPACE, rows)).ids().get(0) == 1;
+  }
+
+  private void finish() {
+    for (int steps = 0; step(500); steps++) {
+      assertTrue(steps < 10_000, "it does not end");
+    }
+  }
+
+  @Test
+  void aLargeDirectoryIsCountedAfterwardsAndThenHeldToItsLimit() {
+    tree("other", 1_000);
+    scene.directory(ALICE, "a", 0755);
+    enlarge("a");
+    scene.done(write("a/f", 0, 70));
+    scene.done(new MakeLink(scene.tick(), ALICE, at("a/f"), at("outside")));
+    limit("a", 50, 0);
+
+    scene.done(write("a/g", 0, 40));
+    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/g", 0, 60));
+    scene.done(move("a/f", "a/h"));
+    scene.rejected(ErrorCode.CROSS_NAMESPACE, move("a", "other/a"));
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new SetDirectoryQuota(ADMIN, at("a/0"), new Namespace.Quota(1, 0)));
+    finish();
+
+    assertEquals(List.of(110L, QuotaTrees.COUNTED_MAX + 4L), held("a"));
+    scene.done(move("outside", "renamed"));
+    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("renamed", 70, 1));
+    scene.done(move("a", "other/a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void theCountIsExactWhateverMovesMeanwhile(long seed) {
+    Random random = new Random(seed);
+    tree("o", 1 << 30);
+    List<InodeId> directories =
+        new ArrayList<>(List.of(scene.stat("o").id(), scene.directory(ALICE, "o/a", 0755).id()));
+    enlarge("o/a");
+    Supplier<String> any = () -> path(directories.get(random.nextInt(directories.size())));
+    for (int i = 0; i < 150; i++) {
+      String made = any.get() + "/d" + i;
+      directories.add(scene.directory(ALICE, made, 0755).id());
+      scene.done(write(made + "/f", 0, 1 + i));
+      limit(made, i % 30 == 29 ? 1 << 30 : 0, 0);
+    }
+    limit("o/a", 1 << 30, 0);
+
+    for (int i = 0; i < 300 && step(1 + random.nextInt(3)); i++) {
+      String source = any.get() + (random.nextInt(4) == 0 ? "/f" : "");
+      var _ = scene.run(move(source, any.get() + "/" + (char) ('a' + random.nextInt(26)) + i));
+      scene.done(write(any.get() + "/f", 0, 1 + random.nextInt(500)));
+    }
+    finish();
+
+    for (DirectoryQuota row : scene.store().all(DirectoryQuota.class)) {
+      List<Inode> below = below(row.directory()).toList();
+      long bytes = below.stream().filter(it -> !it.directory()).mapToLong(Inode::size).sum();
+      assertEquals(List.of(bytes, (long) below.size()), List.of(row.bytes(), row.inodes()));
+    }
+  }
+
+  private Inode inode(InodeId id) {
+    return scene.store().get(Inode.key(NAMESPACE, id)).orElseThrow();
+  }
+
+  private String path(InodeId id) {
+    InodeId parent = new InodeId(inode(id).parent());
+    return (parent.equals(InodeId.ROOT) ? "" : path(parent) + "/") + inode(id).extras().name();
+  }
+
+  private Stream<Inode> below(InodeId top) {
+    return Stream.concat(
+        Stream.of(inode(top)),
+        scene.store().scan(Dentry.of(NAMESPACE, top), Integer.MAX_VALUE).stream()
+            .flatMap(entry -> below(entry.child())));
   }
 
   @Test

@@ -100,6 +100,33 @@ class BoundSitesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"c=3", "a=1,b=2", "a=1,c=1", "a=2,b=1,c=2", "b=1"})
+  void p6NoCopyIsGivenUpBeforeAllNewSitesHaveTheirs(String text) {
+    SiteCopies next = SiteCopies.parse(text);
+    Random random = new Random(text.hashCode());
+    List<Node> nodes = nodes(Set.of(), id -> true);
+    List<PlacementGroup> groups = formed(Set.of());
+    groups.replaceAll(group -> group.movedTo(next));
+    RepairPlanner.Sight sight =
+        new RepairPlanner.Sight(
+            id -> false, (group, member) -> random.nextInt(4) == 0, group -> random.nextBoolean());
+
+    for (int step = 0; !RepairPlanner.atRest(nodes, groups, id -> false); step++) {
+      assertTrue(step < 500, groups::toString);
+      for (PlacementGroup group : RepairPlanner.plan(nodes, groups, sight)) {
+        groups.set(group.id(), group);
+        assertTrue(covers(group, BOUND) || covers(group, next), group::toString);
+      }
+    }
+
+    groups.forEach(group -> assertEquals(next, sitesOf(group.nodes())));
+  }
+
+  private static boolean covers(PlacementGroup group, SiteCopies sites) {
+    return sitesOf(group.full()).covers(sites);
+  }
+
   private static void repair(List<PlacementGroup> groups, Set<Integer> lost, Random random) {
     RepairPlanner.Sight sight =
         new RepairPlanner.Sight(

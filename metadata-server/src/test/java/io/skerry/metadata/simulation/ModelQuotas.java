@@ -10,7 +10,10 @@ import io.skerry.metadata.command.SetDirectoryQuota;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Which directory with a quota counts what in the model. No tree is large here, so everything may
 /// move but files that have names in two.
@@ -23,9 +26,24 @@ final class ModelQuotas {
     ModelRules.check(node.directory(), NOT_A_DIRECTORY);
     ModelRules.check(node.id != 1, INVALID_ARGUMENT);
     if (node.quota != node.id && !c.limits().equals(Namespace.Quota.NONE)) {
-      requireCountable(node, node.id, outcome);
+      List<ModelNode> named = files(node).toList();
+      boolean refused = ModelTree.refusal(outcome).equals(Optional.of(CROSS_NAMESPACE));
+      for (ModelNode file : named) {
+        ModelRules.check(Collections.frequency(named, file) == file.homes.size(), CROSS_NAMESPACE);
+        ModelRules.check(!refused || file.hidden == 0, CROSS_NAMESPACE);
+      }
       count(node, node.id);
     }
+  }
+
+  /// Each once for every name that it has below a node, but for trees with quotas of their own.
+  private static Stream<ModelNode> files(ModelNode node) {
+    if (!node.directory()) {
+      return Stream.of(node);
+    }
+    return node.quota == node.id
+        ? Stream.empty()
+        : node.children.values().stream().flatMap(ModelQuotas::files);
   }
 
   /// The same for what is moved, and for what comes back for it.

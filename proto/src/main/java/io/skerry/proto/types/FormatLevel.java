@@ -10,8 +10,11 @@ public final class FormatLevel {
   /// own, sessions that rest.
   public static final int SECOND = 2;
 
+  /// Sites of namespaces that change, first quotas that are counted in the background.
+  public static final int THIRD = 3;
+
   /// The highest that this version has.
-  public static final int NEWEST = SECOND;
+  public static final int NEWEST = THIRD;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 

@@ -47,6 +47,11 @@ public record SiteCopies(List<String> ofCopies) {
     return Collections.frequency(ofCopies, site);
   }
 
+  /// Whether every site has at least as many copies here as there.
+  public boolean covers(SiteCopies wanted) {
+    return wanted.names().stream().allMatch(site -> at(site) >= wanted.at(site));
+  }
+
   /// Whether any copy may lie at a site.
   public boolean allows(String site) {
     return anywhere() || ofCopies.contains(site);

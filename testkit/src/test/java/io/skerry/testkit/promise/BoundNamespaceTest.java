@@ -14,8 +14,11 @@ import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.fault.CliRun;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,8 +26,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contents of a namespace that is bound to a site never reach another one. Nodes s1 and s3
-/// stand at site a, s2 at b; later come s4 at b and s5 at a.
+/// The contents of a namespace that is bound to a site never reach another one, until they are
+/// bound to that. Nodes s1 and s3 stand at site a, s2 at b; later come s4 at b and s5 at a.
 class BoundNamespaceTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int FILES = 12;
@@ -61,9 +64,35 @@ class BoundNamespaceTest {
       awaitHeld(cluster, Map.of("s2", 0L, "s4", 0L, "s5", bytes));
       assertEquals(0, StatusPages.metric(cluster, "s4", FETCHED));
       cluster.kill("s3");
-      for (int i = 0; i < FILES; i++) {
-        assertArrayEquals(content(i), Contents.read(admin.files(), "/here/f" + i));
-      }
+      readAll(admin);
+      moveToTheOtherSite(cluster, admin, bytes);
+    }
+  }
+
+  private void moveToTheOtherSite(LocalCluster cluster, Skerry admin, long bytes)
+      throws IOException {
+    ClusterAdmin calls = admin.cluster();
+    SiteCopies one = SiteCopies.parse("b=1");
+    calls.createNamespace(NamespaceSpec.of("twin").withSites(SiteCopies.parse("a=2")));
+    assertRefused("here,twin", () -> calls.setSites(List.of("here"), one, 1));
+    assertRefused("2 of 1 copies", () -> calls.setSites(List.of("here", "twin"), one, 0));
+    assertRefused("anywhere", () -> calls.setSites(List.of("demo"), one, 1));
+
+    CliRun.of(cluster, directory.resolve("home"), List.of("admin"))
+        .succeed("namespace", "sites", "here,twin", "b=2");
+
+    awaitHeld(cluster, Map.of("s2", bytes, "s4", bytes, "s5", 0L));
+    assertTrue(
+        calls.health().problems().toString().contains("not yet at the sites"),
+        "s1 and s3 have copies");
+    cluster.kill("s5");
+    readAll(admin);
+    Contents.write(admin.files(), "/twin/f", content(1));
+  }
+
+  private static void readAll(Skerry admin) throws IOException {
+    for (int i = 0; i < FILES; i++) {
+      assertArrayEquals(content(i), Contents.read(admin.files(), "/here/f" + i));
     }
   }
 

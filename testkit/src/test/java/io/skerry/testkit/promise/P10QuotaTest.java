@@ -74,6 +74,31 @@ class P10QuotaTest {
     }
   }
 
+  @Test
+  void aLargeDirectoryGetsItsFirstQuota(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      FileSystem files = admin.files();
+      files.makeDirectory("/demo/grown", 0755);
+      files.makeDirectory("/demo/grown/0", 0755);
+      for (int i = 0; i < 9; i++) {
+        files.cloneTree("/demo/grown/0", "/demo/grown/twin", /* keepTimes= */ false);
+        files.rename("/demo/grown/twin", "/demo/grown/0/" + i, /* replace= */ false);
+      }
+      for (int i = 1; i < 9; i++) {
+        files.cloneTree("/demo/grown/0", "/demo/grown/" + i, /* keepTimes= */ false);
+      }
+
+      files.quotas().set("/demo/grown", 0, 100);
+
+      DirectoryQuotaStatus counted =
+          await()
+              .atMost(PATIENCE)
+              .until(() -> files.quotas().find("/demo/grown").orElseThrow(), it -> !it.counting());
+      assertEquals(1 + 9 * 512, counted.inodes());
+      assertRefused(() -> files.makeDirectory("/demo/grown/8/8/more", 0755));
+    }
+  }
+
   private static void aDirectoryIsHeldToItsShare(FileSystem files, FileSystem admin)
       throws IOException {
     files.makeDirectory("/demo/d", 0755);

@@ -43,7 +43,7 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(
       names = "--sites",
       paramLabel = "SITE=N,...",
-      description = "Copies at each site, and none elsewhere, for ever (default: anywhere).")
+      description = "Copies at each site, and none elsewhere (default: anywhere).")
   private Optional<String> sites = Optional.empty();
 
   @Option(
@@ -98,10 +98,6 @@ public final class NamespaceCreate implements Callable<Integer> {
   }
 
   private SiteCopies sites() {
-    try {
-      return sites.map(SiteCopies::parse).orElse(SiteCopies.ANYWHERE);
-    } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
-    }
+    return sites.map(NamespaceSites::parsed).orElse(SiteCopies.ANYWHERE);
   }
 }

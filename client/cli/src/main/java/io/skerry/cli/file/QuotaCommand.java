@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Without options it shows the nearest directory with a quota at or above the path. With them",
       "an administrator limits the directory itself; a limit that is not named stays as it is. A",
-      "directory of more than some thousand files gets a first quota only when it is emptier. Like",
+      "directory of more than some thousand files is counted for a while before that holds. Like",
       "a file system of its own it takes larger trees in only as copies."
     },
     footerHeading = "%nExamples:%n",
@@ -103,17 +103,27 @@ public final class QuotaCommand implements Callable<Integer> {
         + " content and "
         + status.inodes()
         + (status.quotaInodes() == 0 ? "" : " of " + status.quotaInodes())
-        + " files and directories";
+        + " files and directories"
+        + (status.counting() ? " so far; it is being counted" : "");
   }
 
   private static Map<String, Object> object(RemotePath path, DirectoryQuotaStatus status) {
     return Json.object(
-        "path", path.toString(),
-        "directory", status.name(),
-        "inode", status.inode(),
-        "contentBytes", status.contentBytes(),
-        "inodes", status.inodes(),
-        "quotaBytes", status.quotaBytes(),
-        "quotaInodes", status.quotaInodes());
+        "path",
+        path.toString(),
+        "directory",
+        status.name(),
+        "inode",
+        status.inode(),
+        "contentBytes",
+        status.contentBytes(),
+        "inodes",
+        status.inodes(),
+        "quotaBytes",
+        status.quotaBytes(),
+        "quotaInodes",
+        status.quotaInodes(),
+        "counting",
+        status.counting());
   }
 }

@@ -16,11 +16,13 @@ import io.skerry.proto.rpc.SetCompressionRequest;
 import io.skerry.proto.rpc.SetHomeRequest;
 import io.skerry.proto.rpc.SetInlineRequest;
 import io.skerry.proto.rpc.SetQuotaRequest;
+import io.skerry.proto.rpc.SetSitesRequest;
 import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.rpc.SetVotersRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import java.util.Optional;
 
@@ -71,6 +73,22 @@ public final class PolicyCalls {
         calls
             .administer(
                 ClusterServiceGrpc.getSetVotersMethod(),
+                id -> template.toBuilder().setId(id).build())
+            .getNamespace());
+  }
+
+  public NamespaceStatus setSites(List<String> namespaces, SiteCopies sites, int minCopies)
+      throws SkerryException {
+    SetSitesRequest template =
+        SetSitesRequest.newBuilder()
+            .addAllNamespaces(namespaces)
+            .addAllSites(sites.ofCopies())
+            .setMinCopies(minCopies)
+            .build();
+    return ClusterTranslation.namespace(
+        calls
+            .administer(
+                ClusterServiceGrpc.getSetSitesMethod(),
                 id -> template.toBuilder().setId(id).build())
             .getNamespace());
   }

@@ -34,7 +34,8 @@ public final class QuotaCalls {
                     found.getBytes(),
                     found.getInodes(),
                     found.getBytesMax(),
-                    found.getInodesMax()));
+                    found.getInodesMax(),
+                    found.getCounting()));
   }
 
   public void set(RemotePath directory, long bytes, long inodes) throws SkerryException {
