@@ -61,6 +61,8 @@ final class StorageConfigTest {
             "data",
             "capacityBytes",
             "minFreeBytes",
+            "diskTimeoutSeconds",
+            "writeWindowMebibytes",
             "scrubSeconds",
             "scrubBytesPerSecond",
             "metadataServers",
