@@ -16,7 +16,6 @@ import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
-import io.skerry.metadata.store.StoreFailedException;
 import io.skerry.metadata.store.StoreRefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// copy, so that the replica can still take part if its group comes back (ADR 0077).
 public final class SalvagedReplica implements AutoCloseable {
   /// The last one has what was acknowledged, if any has: as in Raft's elections.
-  public static final Comparator<SalvagedReplica> NEWEST_LAST =
+  private static final Comparator<SalvagedReplica> NEWEST_LAST =
       Comparator.<SalvagedReplica>comparingLong(replica -> replica.term)
           .thenComparingLong(replica -> replica.index);
 
@@ -46,10 +45,23 @@ public final class SalvagedReplica implements AutoCloseable {
   private long term;
   private long index;
 
+  /// Up to here its entries are known to be committed.
+  private long committed;
+
   private SalvagedReplica(Path source, GroupIdentity identity, MetadataStore state) {
     this.source = source;
     this.identity = identity;
     this.state = state;
+  }
+
+  /// The one that has most of its group. One with a damaged log does not know its term; but none is
+  /// taken instead that ends before what it has applied.
+  public static SalvagedReplica newest(List<SalvagedReplica> all) {
+    long committed = all.stream().mapToLong(replica -> replica.committed).max().orElseThrow();
+    return all.stream()
+        .filter(replica -> Math.max(replica.index, replica.committed) >= committed)
+        .max(NEWEST_LAST)
+        .orElseThrow();
   }
 
   /// A group of which nothing has arrived.
@@ -70,6 +82,7 @@ public final class SalvagedReplica implements AutoCloseable {
       boolean read = false;
       try {
         replica.takeSnapshot(scratch.resolve(NodeTuning.SNAPSHOT));
+        replica.committed = replica.state.appliedIndex();
         replica.takeLog(scratch.resolve(NodeTuning.LOG));
         read = true;
         return replica;
@@ -78,7 +91,7 @@ public final class SalvagedReplica implements AutoCloseable {
           replica.close();
         }
       }
-    } catch (StoreRefusedException | StoreFailedException | CodecException e) {
+    } catch (StoreRefusedException | CodecException e) {
       // What such a message advises is for a server that has peers.
       throw new IOException(String.valueOf(e.getMessage()).split(";", 2)[0], e);
     }

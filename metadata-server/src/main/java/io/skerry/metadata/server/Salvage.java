@@ -31,7 +31,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /// Makes a backup out of the data of stopped metadata servers, when too few are left for a majority
@@ -172,7 +171,7 @@ final class Salvage implements AutoCloseable {
     if (found.isEmpty()) {
       throw new Refusal("group " + group + " cannot be read: " + String.join("; ", unread));
     }
-    SalvagedReplica newest = Collections.max(found, SalvagedReplica.NEWEST_LAST);
+    SalvagedReplica newest = SalvagedReplica.newest(found);
     unread.forEach(why -> report.add("warning: passed over " + why));
     report.add("group " + group + " from " + newest.describe());
     return newest;

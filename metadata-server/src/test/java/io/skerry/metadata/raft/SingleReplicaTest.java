@@ -130,6 +130,27 @@ final class SingleReplicaTest {
   }
 
   @Test
+  void aSurvivorWithoutItsLogIsSalvagedBeforeOneThatIsBehindIt() throws Exception {
+    GroupSettings settings = settings(1, "skerry-test");
+    Path newer = settings.directory();
+    Path older = directory.resolve("older");
+    lead(settings).close();
+    Directories.copy(newer, older);
+    try (GroupReplica replica = lead(settings)) {
+      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+      replica.flush();
+    }
+    remove(newer.resolve("log"));
+
+    try (SalvagedReplica behind = SalvagedReplica.read(older, older);
+        SalvagedReplica damaged = SalvagedReplica.read(newer, newer);
+        View view = SalvagedReplica.newest(List.of(behind, damaged)).rows()) {
+      assertTrue(damaged.damage().isPresent());
+      assertTrue(view.get(UserGroup.key("a")).isPresent());
+    }
+  }
+
+  @Test
   void stateWithoutItsLogIsRefused() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
     try (GroupReplica replica = lead(settings)) {
