@@ -94,10 +94,21 @@ final class FeedMirror {
           list(state, inode); // it was in the trash: of what is in it nothing else is told
         }
       }
-      case REMOVED -> remove(seen.path(), inode);
+      case REMOVED -> {
+        remove(seen.path(), inode);
+        forget(inode);
+      }
       case CONTENT, ATTRIBUTES -> {}
     }
     look(state, inode);
+  }
+
+  /// Nothing is told of a removed tree. It may come back, and a part be moved out before it is
+  /// listed again.
+  private void forget(InodeId directory) {
+    if (known.remove(directory)) {
+      directories.getOrDefault(directory, Map.of()).values().forEach(this::forget);
+    }
   }
 
   private Map<Name, InodeId> entries(Way way) {
