@@ -231,7 +231,8 @@ public final class FileSystem {
     names.removeDirectory(changeable(path));
   }
 
-  /// Removes a file or a directory with everything below it, in one step.
+  /// Removes a file or a directory with everything below it, in one step. Removes nothing if a
+  /// directory of somebody else's is below that the caller could not empty (PERMISSION_DENIED).
   public void deleteTree(String path) throws SkerryException {
     names.deleteTree(changeable(path), /* forGood= */ false);
   }

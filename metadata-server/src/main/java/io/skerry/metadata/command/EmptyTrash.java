@@ -45,7 +45,9 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
   private boolean removable(Overlay state, TrashRights rights, Trashed row) {
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     int all = Permissions.WRITE | Permissions.EXECUTE;
+    // Only who has removed a tree is known to have the rights on all of it (ADR 0081).
+    boolean remover = caller.superuser() || caller.uid() == row.uid();
     return rights.decides(row, inode)
-        && (inode.children() == 0 || Permissions.allow(state, caller, inode, all));
+        && (inode.children() == 0 || (remover && Permissions.allow(state, caller, inode, all)));
   }
 }

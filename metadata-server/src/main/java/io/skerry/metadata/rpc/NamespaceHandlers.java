@@ -3,7 +3,6 @@ package io.skerry.metadata.rpc;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.command.AttributeChange;
-import io.skerry.metadata.command.DeleteTree;
 import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.MakeDirectory;
 import io.skerry.metadata.command.MakeLink;
@@ -70,6 +69,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
   private final ContentCalls content;
   private final ReadCalls reading;
   private final NameReads lookups;
+  private final TreeRemovals removals;
 
   public NamespaceHandlers(
       Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {
@@ -80,6 +80,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
     this.content = new ContentCalls(access, mutations, keys, grants);
     this.reading = new ReadCalls(access, calls, new Replies(keys, grants), grants.readHandles());
     this.lookups = new NameReads(access, files, calls);
+    this.removals = new TreeRemovals(calls, mutations);
   }
 
   @Override
@@ -254,8 +255,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
         observer,
         "DeleteTree",
         new FileCalls.Asked(request.getId(), request.getTree()),
-        ask ->
-            new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), request.getForGood()));
+        ask -> removals.command(ask, request.getForGood()));
   }
 
   @Override

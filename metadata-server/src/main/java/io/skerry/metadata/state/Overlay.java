@@ -158,6 +158,15 @@ public final class Overlay implements StateReader {
         : tail.headMap(new RowKey<>(TABLES.get(next), FIRST), false);
   }
 
+  /// The keys of one table that have changed here or in an overlay below.
+  public Set<RowKey<?>> uncommitted(Table table) {
+    Set<RowKey<?>> keys = new LinkedHashSet<>(changed(table).keySet());
+    if (below instanceof Overlay overlay) {
+      keys.addAll(overlay.uncommitted(table));
+    }
+    return keys;
+  }
+
   /// Directories that were there and have changed in what {@link Inode#asWay()} keeps.
   public List<RowKey<Inode>> changedWays() {
     List<RowKey<Inode>> ways = new ArrayList<>();

@@ -32,7 +32,7 @@ class P5PermissionTest {
     return change(OptionalInt.of(mode), SAME, SAME);
   }
 
-  private static AttributeChange change(OptionalInt mode, OptionalInt uid, OptionalInt gid) {
+  static AttributeChange change(OptionalInt mode, OptionalInt uid, OptionalInt gid) {
     return new AttributeChange(
         mode, uid, gid, OptionalLong.empty(), OptionalLong.empty(), false, false);
   }

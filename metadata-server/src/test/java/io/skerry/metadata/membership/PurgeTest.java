@@ -106,7 +106,7 @@ class PurgeTest {
   }
 
   private void delete(String path) {
-    scene.done(new DeleteTree(scene.tick(), ALICE, at(path)));
+    scene.done(new DeleteTree(scene.tick(), Scene.ADMIN, at(path)));
   }
 
   @Test

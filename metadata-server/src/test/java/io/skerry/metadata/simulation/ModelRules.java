@@ -38,6 +38,16 @@ final class ModelRules {
     check(!sticky || owns(caller, child) || owns(caller, directory), NOT_PERMITTED);
   }
 
+  /// Whether everything below could be removed name by name, by who may change modes of his own.
+  static boolean mayEmpty(Caller caller, ModelNode node) {
+    boolean sticky = (node.mode & 01000) != 0;
+    return node.children.values().stream()
+        .allMatch(
+            child ->
+                (owns(caller, node) || (may(caller, node, 7) && (!sticky || owns(caller, child))))
+                    && mayEmpty(caller, child));
+  }
+
   static int afterWrite(Caller caller, ModelNode node) {
     return caller.superuser() ? node.mode : withoutSetId(caller, node);
   }

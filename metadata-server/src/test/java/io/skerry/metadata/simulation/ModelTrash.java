@@ -182,7 +182,9 @@ final class ModelTrash {
 
   private boolean mayEmpty(Caller caller, Thing thing) {
     ModelNode node = thing.node;
-    return decides(caller, thing) && (node.children.isEmpty() || ModelRules.may(caller, node, 3));
+    boolean remover = caller.superuser() || caller.uid() == thing.uid;
+    return decides(caller, thing)
+        && (node.children.isEmpty() || (remover && ModelRules.may(caller, node, 3)));
   }
 
   /// The oldest go, up to the first that is too young.

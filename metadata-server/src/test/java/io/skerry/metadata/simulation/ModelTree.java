@@ -325,6 +325,7 @@ final class ModelTree {
       ModelRules.check(node.children.isEmpty(), DIRECTORY_NOT_EMPTY);
     }
     ModelRules.check(node.children.isEmpty() || ModelRules.may(caller, node, 3), PERMISSION_DENIED);
+    ModelRules.check(ModelRules.mayEmpty(caller, node), PERMISSION_DENIED);
     drop(spot);
     node.children.values().forEach(child -> ModelTrash.toLimbo(node, child));
     return spot;

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     header = "Remove for good what was removed from a path or from below it.",
     description = {
       "The room is free within seconds, for a large tree later. To remove something past the trash",
-      "use skerry rm --skip-trash."
+      "use skerry rm --skip-trash. Trees that others have removed stay, but for administrators."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
