@@ -46,6 +46,18 @@ public final class ClusterAdmin {
     return backupCalls.check(found);
   }
 
+  /// Names the files of which something cannot be read: it lies only on storage nodes that are
+  /// down, or no good copy is known. By what the metadata says; nothing is read. For
+  /// administrators.
+  ///
+  /// @param without storage nodes that count as down, too: their names, or `site/SITE`
+  /// @param found told at once, for each name of such a file
+  /// @return rows that were looked at
+  public long examineContents(List<String> without, Consumer<CheckFinding> found)
+      throws SkerryException {
+    return backupCalls.checkContents(without, found);
+  }
+
   /// Nodes, Raft groups and placement groups.
   public ClusterDescription describe() throws SkerryException {
     return calls.describe();

@@ -7,6 +7,7 @@ import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Goes through all rows of one group as of one moment, a few thousand at a time. What is counted
 /// somewhere is counted again; if that does not come out even, all is gone through once more to
@@ -25,6 +26,14 @@ public final class Examination {
     this.sight = new Sight(state);
     passes.addAll(new NameChecks(sight, ledger).passes());
     passes.addAll(new ContentChecks(sight, ledger).passes());
+  }
+
+  /// One that looks for something else: files of which not all can be read.
+  ///
+  /// @param without storage nodes that count as down
+  public Examination(StateReader state, Set<Integer> without) {
+    this.sight = new Sight(state);
+    passes.addAll(new ReachChecks(sight, without).passes());
   }
 
   /// Goes on through some more rows.

@@ -1,6 +1,7 @@
 package io.skerry.metadata.check;
 
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -10,7 +11,8 @@ import java.util.Optional;
 
 /// The rows that are examined, and where findings go.
 final class Sight {
-  private static final int DEPTH_MAX = 128;
+  /// Directories on a path of 4,096 bytes.
+  private static final int DEPTH_MAX = 2_048;
 
   private final StateReader state;
   private final List<Finding> findings = new ArrayList<>();
@@ -58,26 +60,49 @@ final class Sight {
     return state.get(Inode.key(namespace, id));
   }
 
+  /// Every path that leads to a file; if none does, words for that.
+  List<String> names(Inode file) {
+    List<String> paths = new ArrayList<>();
+    if (file.links() > 0) {
+      path(file.namespace(), file.parent(), file.extras().name()).ifPresent(paths::add);
+      for (LinkName name : state.scan(LinkName.of(file.namespace(), file.id()), file.links())) {
+        path(file.namespace(), name.parent().value(), name.name().value()).ifPresent(paths::add);
+      }
+    }
+    if (paths.isEmpty()) {
+      String where = top(file.namespace()).orElse("namespace " + file.namespace());
+      paths.add("removed file " + file.id() + " of " + where + " (in the trash, or still open)");
+    }
+    return paths;
+  }
+
   /// The path by which an inode knows itself, or its number if that leads nowhere.
   private String path(Inode about) {
+    Optional<String> path =
+        about.id().equals(InodeId.ROOT)
+            ? top(about.namespace())
+            : path(about.namespace(), about.parent(), about.extras().name());
+    return path.orElse(number(about));
+  }
+
+  private Optional<String> path(int namespace, long parent, String name) {
     StringBuilder path = new StringBuilder();
-    Inode at = about;
-    for (int depth = 0; depth < DEPTH_MAX; depth++) {
-      if (at.id().equals(InodeId.ROOT)) {
-        return state
-            .get(Namespace.key(at.namespace()))
-            .map(namespace -> "/" + namespace.name() + path)
-            .orElse(number(about));
+    long directory = parent;
+    String next = name;
+    for (int depth = 0; depth < DEPTH_MAX && directory > 0 && !next.isEmpty(); depth++) {
+      path.insert(0, '/' + next);
+      if (directory == InodeId.ROOT.value()) {
+        return top(namespace).map(top -> top + path);
       }
-      path.insert(0, '/' + at.extras().name());
-      Optional<Inode> above =
-          at.parent() > 0 ? inode(at.namespace(), new InodeId(at.parent())) : Optional.empty();
-      if (above.isEmpty() || at.extras().name().isEmpty()) {
-        return number(about);
-      }
-      at = above.get();
+      Optional<Inode> above = inode(namespace, new InodeId(directory)).filter(it -> it.links() > 0);
+      directory = above.map(Inode::parent).orElse(0L);
+      next = above.map(it -> it.extras().name()).orElse("");
     }
-    return number(about);
+    return Optional.empty();
+  }
+
+  private Optional<String> top(int namespace) {
+    return state.get(Namespace.key(namespace)).map(row -> "/" + row.name());
   }
 
   private static String number(Inode inode) {

@@ -58,7 +58,7 @@ final class DivergenceReport {
                   .formatted(unreplaced),
               "they are replaced as soon as a node comes that has a good copy",
               "start the storage nodes that are down: skerry node list; or restore the files from"
-                  + " a backup"));
+                  + " a backup: skerry fsck --contents names them"));
     }
     return byNode.values().stream().flatMap(List::stream).filter(Divergence::differs).count();
   }

@@ -125,7 +125,8 @@ final class RepairReport {
               "placement groups",
               "at risk, at most one full member is up: " + named(risky),
               "they are filled first from what is up",
-              "start the storage nodes that are down: skerry node list"));
+              "start the storage nodes that are down: skerry node list; files that cannot be read"
+                  + " meanwhile: skerry fsck --contents"));
     }
     List<PlacementGroup> filling =
         rows.placementGroups().stream()

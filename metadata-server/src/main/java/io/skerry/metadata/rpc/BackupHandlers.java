@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.backup.BackupKeeping;
+import io.skerry.metadata.check.Examination;
 import io.skerry.metadata.command.AcceptRestored;
 import io.skerry.metadata.command.BeginBackup;
 import io.skerry.metadata.command.Caller;
@@ -12,6 +13,7 @@ import io.skerry.metadata.command.ReleaseBackup;
 import io.skerry.metadata.membership.BackupReport;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.AcceptRestoredReply;
 import io.skerry.proto.rpc.AcceptRestoredRequest;
@@ -19,6 +21,7 @@ import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
+import io.skerry.proto.rpc.CheckContentsRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
 import io.skerry.proto.rpc.CompleteBackupRequest;
@@ -30,8 +33,13 @@ import io.skerry.proto.rpc.ReleaseBackupReply;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Backups and examinations of the metadata over the wire, for administrators only.
 public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
@@ -196,18 +204,42 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
     Answers.send(
         observer,
         "Check",
-        () -> {
-          MayWait.here();
-          GroupReplica root = access.root();
-          var _ = access.admin();
-          return calls.work(
-              root,
-              () ->
-                  checks.part(
-                      request.getReading(),
-                      request.getNumber(),
-                      () -> CheckSource.begin(access.groups())));
-        });
+        () -> examined(request, () -> CheckSource.begin(access.groups(), Examination::new)));
+  }
+
+  @Override
+  public void checkContents(CheckContentsRequest request, StreamObserver<CheckReply> observer) {
+    Answers.send(
+        observer,
+        "CheckContents",
+        () -> examined(request.getPart(), () -> contents(request.getWithoutList())));
+  }
+
+  private CheckReply examined(CheckRequest part, Supplier<Readings.Source<CheckReply>> begin) {
+    MayWait.here();
+    GroupReplica root = access.root();
+    var _ = access.admin();
+    return calls.work(root, () -> checks.part(part.getReading(), part.getNumber(), begin));
+  }
+
+  private CheckSource contents(List<String> without) {
+    Set<Integer> absent = new HashSet<>();
+    for (String name : without) {
+      List<Integer> meant =
+          access.rows().nodes().stream()
+              .filter(node -> node.role() == Role.STORAGE)
+              .filter(
+                  node -> name.equals(node.name()) || name.equals("site/" + node.place().site()))
+              .map(Node::id)
+              .toList();
+      if (meant.isEmpty()) {
+        throw Translation.invalid(
+            Translation.shown(name)
+                + " is no storage node, nor site/SITE with one: skerry node list");
+      }
+      absent.addAll(meant);
+    }
+    return CheckSource.begin(access.groups(), view -> new Examination(view, absent));
   }
 
   /// Lets go of what is being read.

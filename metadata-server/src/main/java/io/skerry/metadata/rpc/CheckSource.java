@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Examines the data groups one after the other, each as of the beginning. Does no more than its
 /// reader asks for.
@@ -28,14 +29,14 @@ final class CheckSource implements Readings.Source<CheckReply> {
 
   private CheckSource() {}
 
-  static CheckSource begin(Groups groups) {
+  static CheckSource begin(Groups groups, Function<View, Examination> kind) {
     CheckSource source = new CheckSource();
     boolean begun = false;
     try {
       for (GroupReplica replica : groups.data()) {
         View view = Readings.view(replica);
         source.views.add(view);
-        source.left.add(new Examination(view));
+        source.left.add(kind.apply(view));
       }
       begun = true;
       return source;

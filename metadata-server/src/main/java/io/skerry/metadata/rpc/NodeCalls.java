@@ -152,7 +152,7 @@ final class NodeCalls {
       throw new Failure(
           ErrorCode.NOT_PERMITTED,
           ("%d chunks would lose their last copy with node %s; start it once more, or delete files"
-                  + " and release the backups that hold them")
+                  + " and release the backups that hold them: skerry fsck --contents names these")
               .formatted(lost, node.name()));
     }
   }

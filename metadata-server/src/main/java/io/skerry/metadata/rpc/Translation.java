@@ -69,7 +69,7 @@ final class Translation {
     return new Name(text);
   }
 
-  private static String shown(String text) {
+  static String shown(String text) {
     String printable = text.replaceAll("\\p{Cntrl}", "?");
     return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
   }

@@ -10,6 +10,7 @@ import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.promise.Contents;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LentCluster
 class ExplainTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String FILE = "/demo/explained";
 
   @TempDir Path directory;
 
@@ -41,6 +43,8 @@ class ExplainTest {
       List<String> all = List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice");
       await().atMost(PATIENCE).untilAsserted(() -> explainsEverything(cli, all));
 
+      Contents.write(admin.files(), FILE, Contents.of(1, 100_000));
+
       String follower =
           List.of("m1", "m2", "m3").stream()
               .filter(name -> !name.equals(cluster.awaitLeader(0)))
@@ -57,10 +61,32 @@ class ExplainTest {
 
       await().atMost(PATIENCE).untilAsserted(() -> explainsProblems(cli, admin));
       assertTrue(cli.run(List.of("explain", follower)).out().contains("you: start it"));
+      await().atMost(PATIENCE).untilAsserted(() -> namesFilesOutOfReach(cli));
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());
       assertEquals(1, unknown.errorLines().size(), unknown.err());
     }
+  }
+
+  /// While s1 is down.
+  private static void namesFilesOutOfReach(CliRun cli) {
+    CliRun.Result now = fsck(cli, "--contents");
+    assertTrue(now.out().contains(" rows examined"), now.err());
+    assertFalse(now.out().contains(FILE), now.out());
+
+    CliRun.Result foreseen = fsck(cli, "--without", "site/b,s3,s4");
+    assertEquals(1, foreseen.exitCode(), foreseen.err());
+    assertTrue(foreseen.out().contains(FILE + ": 100000 bytes are out of reach"), foreseen.out());
+    assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
+    CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--contents"));
+    assertEquals("", denied.out());
+    assertEquals(1, denied.errorLines().size(), denied.err());
+  }
+
+  private static CliRun.Result fsck(CliRun cli, String... options) {
+    List<String> command = new ArrayList<>(List.of("--as", "admin", "fsck"));
+    command.addAll(List.of(options));
+    return cli.run(command);
   }
 
   private static void explainsEverything(CliRun cli, List<String> subjects) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,10 +22,28 @@ import picocli.CommandLine.Option;
             + " count must be right. Changes nothing. Copies on storage nodes are compared all the"
             + " time: see skerry health.",
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry --as admin fsck", "  skerry --as admin fsck --json"})
+    footer = {
+      "  skerry --as admin fsck",
+      "  skerry --as admin fsck --contents          which files cannot be read now",
+      "  skerry --as admin fsck --without site/b    which could not if that site were lost"
+    })
 public final class FsckCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
+
+  @Option(
+      names = "--contents",
+      description =
+          "Instead, name the files with bytes that lie only on storage nodes that are down, or of"
+              + " which no good copy is known.")
+  private boolean contents;
+
+  @Option(
+      names = "--without",
+      paramLabel = "NODE",
+      split = ",",
+      description = "As --contents, if these were down, too: storage nodes, or site/SITE.")
+  private List<String> without = new ArrayList<>();
 
   private final Shell shell;
 
@@ -40,12 +59,15 @@ public final class FsckCommand implements Callable<Integer> {
         AsAdmin.run(
             shell,
             cluster -> {
+              Consumer<CheckFinding> found =
+                  finding -> {
+                    count.incrementAndGet();
+                    tell(finding, kept);
+                  };
               long rows =
-                  cluster.examine(
-                      finding -> {
-                        count.incrementAndGet();
-                        tell(finding, kept);
-                      });
+                  contents || !without.isEmpty()
+                      ? cluster.examineContents(without, found)
+                      : cluster.examine(found);
               if (json) {
                 shell.terminal().line(Json.text(Json.object("rows", rows, "findings", kept)));
               } else {

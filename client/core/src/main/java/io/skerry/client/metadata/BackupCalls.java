@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import io.grpc.MethodDescriptor;
 import io.skerry.client.BackupStatus;
 import io.skerry.client.CheckFinding;
 import io.skerry.client.SkerryException;
@@ -9,6 +10,7 @@ import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
+import io.skerry.proto.rpc.CheckContentsRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
 import io.skerry.proto.rpc.CompleteBackupRequest;
@@ -33,6 +35,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Takes backups of the metadata: asks for them part by part, so that neither side holds more than
 /// one in memory. The parts are sealed by the service; nothing here can read them.
@@ -124,12 +127,27 @@ public final class BackupCalls {
   /// @param found told of each finding at once
   /// @return rows that were looked at
   public long check(Consumer<CheckFinding> found) throws SkerryException {
+    return findings(BackupServiceGrpc.getCheckMethod(), part -> part, found);
+  }
+
+  /// The same for files of which not all can be read.
+  public long checkContents(List<String> without, Consumer<CheckFinding> found)
+      throws SkerryException {
+    return findings(
+        BackupServiceGrpc.getCheckContentsMethod(),
+        part -> CheckContentsRequest.newBuilder().setPart(part).addAllWithout(without).build(),
+        found);
+  }
+
+  private <Q> long findings(
+      MethodDescriptor<Q, CheckReply> method,
+      Function<CheckRequest, Q> question,
+      Consumer<CheckFinding> found)
+      throws SkerryException {
     long reading = random.nextLong();
     for (long number = 0; ; number++) {
-      CheckReply reply =
-          calls.queryCluster(
-              BackupServiceGrpc.getCheckMethod(),
-              CheckRequest.newBuilder().setReading(reading).setNumber(number).build());
+      CheckRequest part = CheckRequest.newBuilder().setReading(reading).setNumber(number).build();
+      CheckReply reply = calls.queryCluster(method, question.apply(part));
       reply.getFindingsList().stream()
           .map(finding -> new CheckFinding(finding.getSubject(), finding.getWhat()))
           .forEach(found);

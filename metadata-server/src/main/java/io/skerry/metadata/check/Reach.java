@@ -1,0 +1,107 @@
+package io.skerry.metadata.check;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.state.StateReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Whether a chunk can be read, as far as the rows say. No storage node is asked.
+///
+/// @param without nodes that count as down
+record Reach(StateReader state, Set<Integer> without) {
+  /// What is wrong with a chunk.
+  enum Kind {
+    /// Only members that are being replaced are up, and no row says whether they have it.
+    UNSURE,
+    /// It lies on nodes that are down.
+    AWAY,
+    /// No good copy is known.
+    LOST
+  }
+
+  /// @param nodes that may have it, or whose return would help
+  record Trouble(Kind kind, List<Node> nodes) {}
+
+  /// Empty if it can.
+  Optional<Trouble> trouble(Chunk chunk) {
+    if (chunk.inline() || enough(chunk, copy -> copy.sure() && copy.up())) {
+      return Optional.empty();
+    }
+    if (enough(chunk, Copy::up)) {
+      return Optional.of(new Trouble(Kind.UNSURE, nodes(chunk, copy -> copy.up() && !copy.sure())));
+    }
+    return Optional.of(
+        enough(chunk, copy -> true)
+            ? new Trouble(Kind.AWAY, nodes(chunk, copy -> !copy.up()))
+            : new Trouble(Kind.LOST, List.of()));
+  }
+
+  /// Of a chunk or of one of its fragments.
+  private record Copy(Node node, boolean up, boolean sure) {}
+
+  private boolean enough(Chunk chunk, Predicate<Copy> counts) {
+    return copies(chunk).anyMatch(counts)
+        || (chunk.coded().isPresent()
+            && fragments(chunk).filter(part -> copies(part).anyMatch(counts)).count()
+                >= chunk.coded().get().coding().data());
+  }
+
+  private List<Node> nodes(Chunk chunk, Predicate<Copy> which) {
+    return Stream.concat(Stream.of(chunk), fragments(chunk))
+        .flatMap(this::copies)
+        .filter(which)
+        .map(Copy::node)
+        .toList();
+  }
+
+  private Stream<Chunk> fragments(Chunk chunk) {
+    return chunk.coded().stream()
+        .flatMap(coded -> coded.fragments().stream())
+        .flatMap(id -> state.get(Chunk.key(id)).stream());
+  }
+
+  private Stream<Copy> copies(Chunk chunk) {
+    List<Integer> deleting =
+        state.get(Garbage.key(chunk.id())).map(Garbage::nodes).orElse(List.of());
+    return state.get(PlacementGroup.key(chunk.pg())).stream()
+        .flatMap(group -> group.members().stream())
+        .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
+        .flatMap(member -> state.get(Node.key(member.node())).map(it -> copy(it, member)).stream());
+  }
+
+  /// One that leaves may have been filled before, and not with everything.
+  private Copy copy(Node node, Member member) {
+    boolean sure = member.state() != State.LEAVING && member.state() != State.SURPLUS;
+    return new Copy(node, node.up() && !without.contains(node.id()), sure);
+  }
+
+  private boolean mayHave(Member member, Chunk chunk) {
+    boolean older = chunk.epoch() < member.since();
+    boolean should =
+        switch (member.state()) {
+          case FULL -> true;
+          case MOVING, LEAVING, SURPLUS -> older;
+          case FILLING -> !older || told(member, chunk);
+        };
+    return should && state.get(Debt.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
+  }
+
+  /// Whether a member that comes has been told to fetch the chunk.
+  private boolean told(Member member, Chunk chunk) {
+    return state
+        .get(Sweep.key(chunk.pg(), member.node()))
+        .filter(sweep -> sweep.isOf(member))
+        .filter(sweep -> sweep.done() || sweep.behind().compareTo(chunk.id()) >= 0)
+        .isPresent();
+  }
+}
