@@ -1,5 +1,6 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Session;
 import java.util.List;
 
 /// Who asks, as the service knows them: resolved from the certificate by the `rpc` room.
@@ -7,12 +8,29 @@ import java.util.List;
 /// @param principal "user/alice"
 /// @param groups supplementary group ids
 /// @param superuser role admin, or the service itself
-public record Caller(String principal, int uid, int gid, List<Integer> groups, boolean superuser) {
+/// @param scope what his access token is limited to, in words; empty if nothing limits him
+public record Caller(
+    String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
   /// The service itself: expiry, maintenance, adoption.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
   public Caller {
     groups = List.copyOf(groups);
+  }
+
+  /// One whom no token limits.
+  public Caller(String principal, int uid, int gid, List<Integer> groups, boolean superuser) {
+    this(principal, uid, gid, groups, superuser, "");
+  }
+
+  /// Whose his sessions are: a token that may do little must not reach the others of its user.
+  public String sessionOwner() {
+    return scope.isEmpty() ? principal : principal + " (" + scope + ')';
+  }
+
+  /// Whether he may use a session.
+  public boolean owns(Session session) {
+    return session.principal().equals(sessionOwner());
   }
 
   public boolean in(int group) {

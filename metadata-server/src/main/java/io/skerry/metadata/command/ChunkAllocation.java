@@ -104,11 +104,7 @@ final class ChunkAllocation {
   /// Refuses unless the session is open and the caller's own.
   static void requireSession(StateReader state, Caller caller, long session)
       throws RejectedException {
-    boolean own =
-        state
-            .get(Session.key(session))
-            .filter(row -> row.principal().equals(caller.principal()))
-            .isPresent();
+    boolean own = state.get(Session.key(session)).filter(caller::owns).isPresent();
     if (!own) {
       throw new RejectedException(ErrorCode.SESSION_LOST);
     }

@@ -140,7 +140,7 @@ public record CommitFile(
   private Inode committed(Inode file, List<NewChunk> sorted) {
     Inode changed = sorted.isEmpty() && where != Where.INSTEAD ? file : written(file, sorted);
     boolean gets = !given.equals(Given.NONE) && Permissions.ownerOrSuperuser(caller, file);
-    return gets ? withGiven(changed) : changed;
+    return gets ? FileKeys.guarded(changed, withGiven(changed)) : changed;
   }
 
   private Inode written(Inode file, List<NewChunk> sorted) {

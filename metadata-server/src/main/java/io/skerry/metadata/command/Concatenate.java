@@ -15,6 +15,9 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   /// Files that one command appends.
   public static final int SOURCES_MAX = 1_000;
 
+  /// Directories on the ways to all of them; everybody waits while they are walked.
+  private static final int STEPS_MAX = 100 * SOURCES_MAX;
+
   public Concatenate {
     sources = List.copyOf(sources);
   }
@@ -25,12 +28,17 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "1 to " + SOURCES_MAX + " files are appended at once");
     }
-    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
+    PathWalk walk = new PathWalk(state, caller);
+    Inode file = Kinds.requireRegular(walk.resolve(target));
     Permissions.require(state, caller, file, Permissions.WRITE);
     long end = file.size();
     int extents = 0;
     for (FileTarget source : sources) {
-      Inode moved = take(state, source, file);
+      if (walk.steps() > STEPS_MAX) {
+        throw new RejectedException(
+            ErrorCode.INVALID_ARGUMENT, "The files lie too deep for so many; append fewer at once");
+      }
+      Inode moved = take(state, walk, source, file);
       if (moved.size() > CommitFile.FILE_BYTES_MAX - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
@@ -47,11 +55,11 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   }
 
   /// Takes a source out of its directory.
-  private Inode take(Overlay state, FileTarget source, Inode file) throws RejectedException {
+  private Inode take(Overlay state, PathWalk walk, FileTarget source, Inode file)
+      throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
-    PathWalk walk = new PathWalk(state, caller);
     PathWalk.Place place = walk.place(source, ErrorCode.INVALID_ARGUMENT);
     Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode moved = Kinds.requireRegular(walk.inode(entry));

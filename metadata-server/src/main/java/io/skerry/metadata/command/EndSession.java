@@ -48,7 +48,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   }
 
   private boolean mayEnd(Session row) {
-    return caller.superuser() || row.principal().equals(caller.principal());
+    return caller.superuser() || caller.owns(row);
   }
 
   /// A step that ends locks does nothing else.

@@ -25,6 +25,9 @@ final class FeedPen {
   /// Names of one file for which a change of it is told.
   static final int NAMES_MAX = 1_000;
 
+  /// Directories that are looked at for these names: each name may lie below hundreds of its own.
+  static final int DIRECTORIES_MAX = 4_096;
+
   private static final int UNKNOWN = -2;
   private static final int NOWHERE = -1;
 
@@ -34,6 +37,7 @@ final class FeedPen {
   private final List<Event> events = new ArrayList<>();
   private final Map<InodeId, Integer> positions = new LinkedHashMap<>();
   private long timeNanos = Long.MIN_VALUE;
+  private long looked;
 
   FeedPen(int namespace) {
     this.namespace = namespace;
@@ -82,7 +86,11 @@ final class FeedPen {
     if (inode.directory() || inode.links() == 1) {
       return;
     }
+    long end = looked + DIRECTORIES_MAX;
     for (LinkName name : state.scan(LinkName.of(namespace, inode.id()), NAMES_MAX)) {
+      if (looked >= end) {
+        return;
+      }
       Place place = new Place(position(state, name.parent()), name.name().value());
       write(new Event(kind, place, Place.NONE, what(inode), who));
     }
@@ -109,6 +117,7 @@ final class FeedPen {
     int above = positions.getOrDefault(id, UNKNOWN);
     InodeId at = id;
     while (above == UNKNOWN) {
+      looked++;
       Optional<Inode> found = state.get(Inode.key(namespace, at)).filter(it -> it.links() > 0);
       if (found.isEmpty() || way.size() == DEPTH_MAX) {
         return nowhere(id);

@@ -24,11 +24,17 @@ final class FileContent {
   /// Extents that one command may copy or move, each costing two rows.
   static final int COPIED_MAX = 4_000;
 
-  private static final int PAGE = 1_024;
+  /// Most ranges meet few extents; pages double up to the largest.
+  private static final int PAGE_MIN = 16;
+
+  private static final int PAGE_MAX = 1_024;
 
   private final Overlay state;
   private final Inode file;
   private final long notBeforeMillis;
+
+  /// Where the last cut has ended: no extent reaches across that.
+  private long seam;
 
   FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
@@ -37,9 +43,10 @@ final class FileContent {
   }
 
   /// Takes the bytes from `start` to before `end` out of the file; what reaches beyond is cut or
-  /// split.
+  /// split. Cuts from front to back look at each extent about once.
   void cut(long start, long end) throws RejectedException {
     each(start, end, EXTENTS_MAX, extent -> cut(extent, start, end));
+    seam = end;
   }
 
   /// What is done with an extent.
@@ -52,11 +59,11 @@ final class FileContent {
   /// @param extentsMax with more it is refused
   private void each(long start, long end, int extentsMax, Step step) throws RejectedException {
     // An extent lies in one chunk, so none that begins further ahead can reach into the range.
-    long first = Math.max(0, start - SealedLayout.CHUNK_BYTES_MAX);
+    long first = Math.max(seam <= start ? seam : 0, start - SealedLayout.CHUNK_BYTES_MAX);
     RowRange<Extent> range = Extent.from(file.namespace(), file.id(), first);
     int taken = 0;
-    while (true) {
-      List<Extent> page = state.scan(range, PAGE);
+    for (int size = PAGE_MIN; ; size = Math.min(2 * size, PAGE_MAX)) {
+      List<Extent> page = state.scan(range, size);
       for (Extent extent : page) {
         if (extent.offset() >= end) {
           return;
@@ -66,7 +73,7 @@ final class FileContent {
           taken++;
         }
       }
-      if (page.size() < PAGE) {
+      if (page.size() < size) {
         return;
       }
       if (taken > extentsMax) {

@@ -20,10 +20,16 @@ public final class PathWalk {
 
   private final StateReader state;
   private final Caller caller;
+  private int steps;
 
   public PathWalk(StateReader state, Caller caller) {
     this.state = state;
     this.caller = caller;
+  }
+
+  /// Directories that it has gone through so far, downwards and upwards.
+  int steps() {
+    return steps;
   }
 
   /// A place in a directory, taken or free.
@@ -150,6 +156,7 @@ public final class PathWalk {
 
   /// What the directory has under this name.
   Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
+    steps++;
     requireSearch(directory);
     return state.get(Dentry.key(directory.namespace(), directory.id(), name));
   }
@@ -193,6 +200,7 @@ public final class PathWalk {
 
   /// The directory above; the root is above itself.
   Inode parent(Inode directory) throws RejectedException {
+    steps++;
     return state
         .way(Inode.key(directory.namespace(), new InodeId(directory.parent())))
         .filter(inode -> inode.links() > 0)

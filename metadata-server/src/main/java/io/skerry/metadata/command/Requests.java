@@ -18,10 +18,7 @@ record Requests(Overlay batch, Gate gate, Feed feed, Caller caller, RequestKey k
 
   /// The outcome; empty if the gate does not admit the command now.
   Optional<Outcome> execute(Command command) {
-    Optional<Session> session =
-        batch
-            .get(Session.key(key.session()))
-            .filter(row -> row.principal().equals(caller.principal()));
+    Optional<Session> session = batch.get(Session.key(key.session())).filter(caller::owns);
     if (session.isEmpty()) {
       return key.holding() != 0
           ? Optional.of(lockLost())

@@ -2,7 +2,8 @@ package io.skerry.metadata.model;
 
 /// A client's lease with this group. Its end is a committed change.
 ///
-/// @param principal who opened it ("user/alice"); nobody else may use it
+/// @param principal who opened it ("user/alice"), with the scope of his token behind a space if it
+///   has one; nobody else may use it
 /// @param answeredBelow request numbers below it need no stored outcome any more
 /// @param delegations whether the client keeps answers in memory
 /// @param locks rows of locks that it has
@@ -23,6 +24,11 @@ public record Session(
   /// One of a client that keeps nothing.
   public Session(long id, String principal, long answeredBelow, long openedAtMillis) {
     this(id, principal, answeredBelow, openedAtMillis, false);
+  }
+
+  /// Who opened it, by whatever token.
+  public String opener() {
+    return principal.split(" ", 2)[0];
   }
 
   public static RowKey<Session> key(long id) {

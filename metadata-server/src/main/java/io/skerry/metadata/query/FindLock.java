@@ -42,6 +42,6 @@ public record FindLock(Caller caller, FileTarget target, LockWish wish) {
   }
 
   private static String principal(StateReader state, long session) {
-    return state.get(Session.key(session)).map(Session::principal).orElse("");
+    return state.get(Session.key(session)).map(Session::opener).orElse("");
   }
 }

@@ -21,7 +21,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   public static final int LIMIT_MAX = 4_096;
 
   /// Batches that are fetched at once.
-  private static final int PAGE = 64;
+  private static final int PAGE = 16;
 
   /// Events that one call looks at, seen by the caller or not.
   private static final int LOOKED_MAX = 20_000;

@@ -4,19 +4,22 @@ import io.skerry.metadata.state.Holds;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// What clients have open, in the leader's memory only: files, by sessions, and single chunks that
 /// are read though nothing refers to them any more. Clients say so again and again; what is not
 /// said again in time is held no longer. A new leader, who has not heard of anybody yet, takes
 /// everything as held for that time, unless there are no sessions (ADR 0029).
 public final class HoldBook implements Holds {
-  /// More than this are not remembered; until there is room again everything is taken as held.
+  /// Files, each counted for every session that holds it. More are not remembered; until there is
+  /// room again everything is taken as held.
   static final int FILES_MAX = 500_000;
 
   static final int CHUNKS_MAX = 2_000_000;
@@ -24,6 +27,7 @@ public final class HoldBook implements Holds {
   private final Duration life;
   private final LongSupplier nanoClock;
   private final Map<File, Map<Long, Long>> files = new ConcurrentHashMap<>();
+  private final AtomicInteger holds = new AtomicInteger();
   private final Map<ChunkId, Long> chunks = new ConcurrentHashMap<>();
 
   /// Until then not everybody has been heard; the clock begins anywhere.
@@ -48,7 +52,7 @@ public final class HoldBook implements Holds {
     long now = nanoClock.getAsLong();
     unheardUntilNanos = sessions ? now + life.toNanos() : now;
     fullUntilNanos = now;
-    files.clear();
+    files.keySet().forEach(file -> change(file, holders -> Map.of()));
     chunks.clear();
   }
 
@@ -85,30 +89,46 @@ public final class HoldBook implements Holds {
   @Override
   public void opened(int namespace, InodeId inode, long session) {
     File file = new File(namespace, inode);
-    if (files.size() >= FILES_MAX && !files.containsKey(file)) {
+    if (holds.get() >= FILES_MAX && !files.getOrDefault(file, Map.of()).containsKey(session)) {
       fullUntilNanos = end();
       return;
     }
-    files.compute(
+    change(
         file,
-        (same, holders) -> {
-          if (holders == null || (holders.size() == 1 && holders.containsKey(session))) {
+        holders -> {
+          if (holders.isEmpty() || (holders.size() == 1 && holders.containsKey(session))) {
             return Map.of(session, end()); // the usual case, which costs the least memory
           }
           Map<Long, Long> more = new HashMap<>(holders);
           more.put(session, end());
-          return Collections.unmodifiableMap(more);
+          return more;
         });
   }
 
   /// A session no longer has the file open.
   public void closed(int namespace, InodeId inode, long session) {
-    files.computeIfPresent(
-        new File(namespace, inode),
-        (same, holders) -> {
+    drop(new File(namespace, inode), holder -> holder.getKey() == session);
+  }
+
+  private void drop(File file, Predicate<Map.Entry<Long, Long>> which) {
+    change(
+        file,
+        holders -> {
           Map<Long, Long> rest = new HashMap<>(holders);
-          rest.remove(session);
-          return rest.isEmpty() ? null : Collections.unmodifiableMap(rest);
+          rest.entrySet().removeIf(which);
+          return rest;
+        });
+  }
+
+  /// Holders are read without a lock, so they are replaced and never changed.
+  private void change(File file, UnaryOperator<Map<Long, Long>> how) {
+    files.compute(
+        file,
+        (same, holders) -> {
+          Map<Long, Long> before = holders == null ? Map.of() : holders;
+          Map<Long, Long> after = how.apply(before);
+          holds.addAndGet(after.size() - before.size());
+          return after.isEmpty() ? null : after;
         });
   }
 
@@ -132,7 +152,13 @@ public final class HoldBook implements Holds {
   public void sweep() {
     long now = nanoClock.getAsLong();
     chunks.values().removeIf(until -> until - now <= 0);
-    files.values().removeIf(holders -> holders.values().stream().allMatch(u -> u - now <= 0));
+    Predicate<Map.Entry<Long, Long>> over = holder -> holder.getValue() - now <= 0;
+    files.forEach(
+        (file, holders) -> {
+          if (holders.entrySet().stream().anyMatch(over)) {
+            drop(file, over);
+          }
+        });
   }
 
   private long end() {

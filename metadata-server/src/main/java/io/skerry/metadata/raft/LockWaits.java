@@ -27,6 +27,9 @@ public final class LockWaits {
   /// A circle of more owners is not looked for.
   static final int OWNERS_MAX = 64;
 
+  /// Nor is one among more waits: each costs a look at the locks of its file.
+  static final int FOLLOWED_MAX = 4 * OWNERS_MAX;
+
   private static final int TERM_SHIFT = 32;
 
   private final Map<File, TreeMap<Seat, Wait>> byFile = new HashMap<>();
@@ -139,6 +142,9 @@ public final class LockWaits {
 
   /// Locks on these files have changed: tells, in their order, those who can have theirs together.
   void changed(Collection<File> files, StateReader rows) {
+    if (files.isEmpty()) {
+      return; // most batches: their answers do not wait for this monitor
+    }
     List<Telling> tellings = new ArrayList<>();
     synchronized (this) {
       for (File file : files) {
@@ -214,6 +220,8 @@ public final class LockWaits {
   private boolean inCircle(Wait wait, StateReader rows) {
     Lock.Owner asker = wait.wish.owner();
     Set<Lock.Owner> seen = new HashSet<>();
+    Map<File, FileLocks> read = new HashMap<>();
+    int followed = 0;
     Deque<Lock.Owner> holders = new ArrayDeque<>();
     against(wait, rows).forEach(lock -> holders.add(lock.owner()));
     while (asker.kind() == Lock.Kind.RANGE && !holders.isEmpty() && seen.size() < OWNERS_MAX) {
@@ -223,7 +231,12 @@ public final class LockWaits {
       }
       if (seen.add(holder)) {
         for (Wait theirs : byOwner.getOrDefault(holder, Set.of())) {
-          against(theirs, rows).forEach(lock -> holders.add(lock.owner()));
+          if (++followed > FOLLOWED_MAX) {
+            break;
+          }
+          read.computeIfAbsent(theirs.file, file -> new FileLocks(rows, file.namespace, file.inode))
+              .against(theirs.wish)
+              .forEach(lock -> holders.add(lock.owner()));
         }
       }
     }

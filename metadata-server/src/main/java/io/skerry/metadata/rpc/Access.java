@@ -97,7 +97,9 @@ public final class Access {
                         ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " is not known"));
     refuseRevoked(user);
     boolean superuser = identity.role() == Role.ADMIN;
-    Caller own = new Caller(identity.principal(), user.uid(), user.gid(), user.groups(), superuser);
+    Caller own =
+        new Caller(
+            identity.principal(), user.uid(), user.gid(), user.groups(), superuser, Scopes.words());
     return Optional.ofNullable(Behalf.CLAIM.get())
         .map(claim -> Representation.of(own, user, claim, rows()))
         .orElse(own);

@@ -161,10 +161,7 @@ final class HoldCalls {
 
   /// Refuses unless the session is open and the caller's own.
   static void requireOwn(StateReader view, long session, Caller caller) {
-    boolean own =
-        view.get(Session.key(session))
-            .filter(row -> row.principal().equals(caller.principal()))
-            .isPresent();
+    boolean own = view.get(Session.key(session)).filter(caller::owns).isPresent();
     if (!own) {
       throw new Failure(ErrorCode.SESSION_LOST, "session " + session + " has ended");
     }

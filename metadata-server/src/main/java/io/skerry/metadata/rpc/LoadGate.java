@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -12,16 +13,21 @@ import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.Role;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Bounds the calls that are being answered, Raft's excepted, and the streams that stay open: what
-/// is beyond is refused with BUSY before it costs anything.
+/// is beyond is refused with BUSY before it costs anything. Stands behind the gate that finds out
+/// who calls.
 public final class LoadGate implements ServerInterceptor {
   /// Open for as long as a client likes, or waits for a lock or for events; counted apart.
   private static final Set<String> LONG =
@@ -33,17 +39,16 @@ public final class LoadGate implements ServerInterceptor {
 
   private static final int STREAMS_MAX = 20_000;
 
-  private final int callsMax;
-  private final AtomicInteger calls = new AtomicInteger();
-  private final AtomicInteger streams = new AtomicInteger();
+  private final Places calls;
+  private final Places streams = new Places(STREAMS_MAX);
 
   public LoadGate(int callsMax) {
-    this.callsMax = callsMax;
+    this.calls = new Places(callsMax);
   }
 
   /// Calls that are being answered.
   public int calls() {
-    return calls.get();
+    return calls.taken();
   }
 
   @Override
@@ -53,32 +58,42 @@ public final class LoadGate implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     boolean stream = LONG.contains(call.getMethodDescriptor().getFullMethodName());
-    AtomicInteger counter = stream ? streams : calls;
-    if (counter.incrementAndGet() > (stream ? STREAMS_MAX : callsMax)) {
-      counter.decrementAndGet();
+    Places places = stream ? streams : calls;
+    Optional<String> user = user(call);
+    if (!places.take(user)) {
       StatusRuntimeException busy =
           ErrorTrailer.exception(ErrorCode.BUSY, "this metadata server answers too many calls");
       @Nullable Metadata trailers = busy.getTrailers();
       call.close(busy.getStatus(), trailers == null ? new Metadata() : trailers);
       return new ServerCall.Listener<>() {};
     }
-    Counted<A, B> counted = new Counted<>(call, counter);
+    Counted<A, B> counted = new Counted<>(call, () -> places.giveBack(user));
     return new Ending<>(next.startCall(counted, headers), counted::end);
+  }
+
+  /// Whose share a call counts for; who has no certificate is known by his machine.
+  private static Optional<String> user(ServerCall<?, ?> call) {
+    @Nullable PeerIdentity identity = PeerIdentity.CALLER.get();
+    if (identity != null) {
+      return identity.role() == Role.USER ? Optional.of(identity.name()) : Optional.empty();
+    }
+    @Nullable SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    return Optional.of(from instanceof InetSocketAddress machine ? machine.getHostString() : "");
   }
 
   /// A call that gives back its place when it is closed.
   private static final class Counted<A, B> extends SimpleForwardingServerCall<A, B> {
-    private final AtomicInteger counter;
+    private final Runnable giveBack;
     private final AtomicBoolean open = new AtomicBoolean(true);
 
-    Counted(ServerCall<A, B> call, AtomicInteger counter) {
+    Counted(ServerCall<A, B> call, Runnable giveBack) {
       super(call);
-      this.counter = counter;
+      this.giveBack = giveBack;
     }
 
     void end() {
       if (open.compareAndSet(true, false)) {
-        counter.decrementAndGet();
+        giveBack.run();
       }
     }
 

@@ -35,7 +35,7 @@ final class Representation {
     claim.groups().stream().filter(gid -> !rows.knowsGroup(gid)).forEach(groups::add);
     boolean granted = groups.contains(claim.gid()) || !rows.knowsGroup(claim.gid());
     int gid = granted ? claim.gid() : known.map(User::gid).orElse(NOBODY);
-    return new Caller(own.principal(), claim.uid(), gid, List.copyOf(groups), false);
+    return new Caller(own.principal(), claim.uid(), gid, List.copyOf(groups), false, own.scope());
   }
 
   private static Failure refused(Caller own, String whom) {

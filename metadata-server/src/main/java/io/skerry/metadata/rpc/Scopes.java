@@ -26,6 +26,12 @@ final class Scopes {
         .orElse(TokenScope.FULL);
   }
 
+  /// What limits the caller; empty if nothing does.
+  static String words() {
+    TokenScope scope = shown();
+    return scope.equals(TokenScope.FULL) ? "" : scope.toString();
+  }
+
   static void requireNamespace(String name) {
     TokenScope scope = shown();
     if (!scope.covers(name)) {

@@ -96,9 +96,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     Caller caller = access.caller();
     long id = request.getSession();
     Optional<Session> own =
-        calls
-            .readApplied(replica, view -> view.get(Session.key(id)))
-            .filter(session -> session.principal().equals(caller.principal()));
+        calls.readApplied(replica, view -> view.get(Session.key(id))).filter(caller::owns);
     // A leader of an older version would end it.
     boolean rests =
         request.getIdle()

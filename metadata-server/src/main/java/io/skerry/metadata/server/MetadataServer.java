@@ -163,7 +163,8 @@ public final class MetadataServer implements AutoCloseable {
         new ClusterHandlers.Sight(voters, watch.ledger(), health, adoption);
     keep(services).open(handlers(core, sight, leader(sight, watch.convergences())));
     JoinHandlers join = new JoinHandlers(access, calls, mutations, keys, voters);
-    keepServer(ports.join(config.joinListen(), List.of(load, new Origin()), join.bindService()));
+    List<ServerInterceptor> strangers = List.of(new LoadGate(CALLS_MAX), new Origin());
+    keepServer(ports.join(config.joinListen(), strangers, join.bindService()));
     openStatus(
         groups, health, keep(new Metrics(groups, watch.convergences(), grants, load, steps)));
     keep(new Abdication(groups, own.address()));
@@ -175,7 +176,7 @@ public final class MetadataServer implements AutoCloseable {
 
   private List<ServerInterceptor> gates(LoadGate load, PeerGate gate) {
     RoleGate roles = new RoleGate(config.cluster());
-    return List.of(new Audit(), load, roles, gate, new BehalfGate(), new Origin());
+    return List.of(new Audit(), roles, load, gate, new BehalfGate(), new Origin());
   }
 
   /// What the handlers of all services share.

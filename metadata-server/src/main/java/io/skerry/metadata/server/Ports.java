@@ -108,6 +108,7 @@ final class Ports {
             .maxInboundMessageSize(JOIN_MESSAGE_BYTES_MAX)
             .maxConcurrentCallsPerConnection(JOIN_CALLS_PER_CONNECTION_MAX)
             .maxConnectionAge(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
+            .maxConnectionAgeGrace(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
             .executor(handlers)
             .addService(UnreadableRequests.refused(service));
     gates.reversed().forEach(builder::intercept);

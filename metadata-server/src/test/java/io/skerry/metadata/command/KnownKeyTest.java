@@ -46,6 +46,27 @@ class KnownKeyTest {
   }
 
   @Test
+  void aModeThatComesWithACommitCounts() {
+    long session = scene.session(ALICE);
+    Inode file = scene.file(ALICE, "f", 0644);
+    CommitFile.Given mode = new CommitFile.Given(OptionalInt.of(0600), 0, 0);
+    scene.done(
+        new CommitFile(
+            scene.tick(),
+            ALICE,
+            session,
+            Scene.NAMESPACE,
+            file.id(),
+            file.fileKey(),
+            List.of(),
+            CommitFile.Where.OVER,
+            mode,
+            0));
+
+    assertNotEquals(file.fileKey(), keyOfNextWriter());
+  }
+
+  @Test
   void accessControlListsAndOwnersCount() {
     long first = scene.file(ALICE, "f", 0644).fileKey();
     List<Acl.Entry> list =

@@ -52,6 +52,30 @@ class HoldBookTest {
   }
 
   @Test
+  void everyHolderTakesRoomUntilHisOwnHoldIsOver() {
+    int files = HoldBook.FILES_MAX / 4;
+    for (long session = 1; session <= 4; session++) {
+      for (int i = 0; i < files; i++) {
+        book.opened(1, new InodeId(1_000 + i), session);
+      }
+      pass(1);
+    }
+    book.opened(1, new InodeId(1_000), 5);
+    assertTrue(book.unheard());
+
+    pass(5);
+    for (int i = 0; i < files; i++) {
+      book.opened(1, new InodeId(1_000 + i), 4);
+    }
+    pass(5);
+    book.sweep();
+    book.opened(1, FILE, 5);
+
+    assertFalse(book.unheard());
+    assertTrue(book.held(1, new InodeId(1_000)));
+  }
+
+  @Test
   void chunksAreKeptLikewise() {
     assertFalse(book.kept(CHUNK));
     book.keep(List.of(CHUNK));

@@ -39,7 +39,7 @@ public final class BulkMethods {
 
   private static final MethodDescriptor<ReadRequest, BulkMessage<ReadFrame>> READ =
       ChunkServiceGrpc.getReadMethod().toBuilder(
-              ChunkServiceGrpc.getReadMethod().getRequestMarshaller(),
+              new ShortMessages<>(ChunkServiceGrpc.getReadMethod().getRequestMarshaller()),
               new BulkMarshaller<>(
                   ReadFrame.getDefaultInstance(), ReadFrame.BLOCKS_FIELD_NUMBER, ARRAYS))
           .build();

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 final class OnwardCopy
     implements ClientResponseObserver<BulkMessage<WriteFrame>, Receipt>, StallWatch.Stream {
   private static final int CROWDED_BYTES = 1 << 20;
+  private static final int DECODED_FACTOR = 32;
 
   /// A node syncs a chunk before it answers; that may take longer than a pause between frames.
   private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -79,12 +80,17 @@ final class OnwardCopy
         return;
       }
       queue.add(frame);
-      queuedBytes += frame.payloadBytes();
+      queuedBytes += weight(frame);
       if (waitingSince == NOT_WAITING) {
         waitingSince = System.nanoTime();
       }
     }
     drain();
+  }
+
+  /// About the memory that a frame takes: unknown fields grow manifold when they are decoded.
+  private static int weight(BulkMessage<WriteFrame> frame) {
+    return frame.payloadBytes() + DECODED_FACTOR * frame.envelope().getSerializedSize();
   }
 
   private void drain() {
@@ -102,7 +108,7 @@ final class OnwardCopy
   private void drain(ClientCallStreamObserver<BulkMessage<WriteFrame>> requests) {
     while (!over && !queue.isEmpty() && requests.isReady()) {
       BulkMessage<WriteFrame> frame = queue.remove();
-      queuedBytes -= frame.payloadBytes();
+      queuedBytes -= weight(frame);
       requests.onNext(frame);
       complete = frame.envelope().hasEnd();
       if (complete) {

@@ -14,6 +14,7 @@ import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.security.UnreadableRequests;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.rpc.ArrivalGate;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.RevocationGate;
 import io.skerry.storage.store.StartRefusedException;
@@ -33,6 +34,7 @@ final class ChunkPort implements AutoCloseable {
   private static final int HEADER_BYTES_MAX = 16 << 10;
 
   private static final int CALLS_PER_CONNECTION_MAX = 128;
+  private static final int ARRIVING_MAX = 8 * CALLS_PER_CONNECTION_MAX;
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
   private static final long IDLE_MINUTES = 10;
@@ -76,7 +78,8 @@ final class ChunkPort implements AutoCloseable {
               .channelFactory(Sockets::server)
               .withChildOption(ChannelOption.ALLOCATOR, memory())
               .executor(workers)
-              .intercept(new RevocationGate(membership)) // called after the next one
+              .intercept(new ArrivalGate(arrivingMax())) // each is called after the next one
+              .intercept(new RevocationGate(membership))
               .intercept(new RoleGate(config.cluster()))
               .addService(UnreadableRequests.refused(service.bindService()))
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -97,6 +100,12 @@ final class ChunkPort implements AutoCloseable {
           Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse(e.getMessage());
       throw new StartRefusedException("cannot listen on " + listen + ": " + why, e);
     }
+  }
+
+  /// The largest requests of one user fit into half of the heap, unless that is a tiny one.
+  private static int arrivingMax() {
+    long fitting = Runtime.getRuntime().maxMemory() / 2 / MESSAGE_BYTES_MAX;
+    return Math.clamp(fitting, CALLS_PER_CONNECTION_MAX, ARRIVING_MAX);
   }
 
   private static PooledByteBufAllocator memory() {

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.proto.rpc.CapabilityProof;
+import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.PutRequest;
+import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteHeader;
@@ -34,6 +37,7 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -301,6 +305,44 @@ final class StorageServerTest {
                         }))
             .toList();
     writers.forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void p5_requestsThatNeverEndAreBoundedForEachUser() throws Exception {
+    SealedChunk chunk = SealedChunk.random(1, BLOCK, BLOCK);
+    ChunkId id = newChunk();
+    List<ChunkCaller> connections = new ArrayList<>();
+    try {
+      for (int i = 0; i < 9; i++) {
+        connections.add(new ChunkCaller(folder, authority.issue(Role.USER, "alice")));
+        IntStream.range(0, 128).forEach(call -> connections.getLast().beginSilently());
+      }
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertRefused(ErrorCode.BUSY, () -> alice.write(write(id), chunk)));
+    } finally {
+      connections.forEach(ChunkCaller::close);
+    }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> alice.write(write(id), chunk).getLength() == BLOCK);
+  }
+
+  @Test
+  void aRequestThatIsLongWithoutBlocksIsNotDecoded() {
+    CapabilityProof padded = CapabilityProof.newBuilder().setPrincipal("x".repeat(20_000)).build();
+    var stub = ChunkServiceGrpc.newBlockingStub(alice.channel());
+    ReadRequest read = ReadRequest.newBuilder().setCapability(padded).build();
+    PutRequest put =
+        PutRequest.newBuilder().setHeader(WriteHeader.newBuilder().setCapability(padded)).build();
+
+    assertTrue(refusal(() -> stub.read(read).next()).contains("too long"));
+    assertTrue(refusal(() -> stub.put(put)).contains("bytes are no blocks"));
+  }
+
+  private static String refusal(Executable step) {
+    return String.valueOf(assertThrows(StatusRuntimeException.class, step).getMessage());
   }
 
   @Test

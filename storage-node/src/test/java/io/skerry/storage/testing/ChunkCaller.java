@@ -1,7 +1,11 @@
 package io.skerry.storage.testing;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -51,6 +55,17 @@ public final class ChunkCaller implements AutoCloseable {
   /// For calls that no client would make.
   public ManagedChannel channel() {
     return channel;
+  }
+
+  /// Begins a read and never says what is wanted; gRPC sends the headers alone for streams only.
+  public void beginSilently() {
+    var asStream =
+        ChunkServiceGrpc.getReadMethod().toBuilder()
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .build();
+    channel
+        .newCall(asStream, CallOptions.DEFAULT)
+        .start(new ClientCall.Listener<>() {}, new Metadata());
   }
 
   /// Writes the whole chunk.

@@ -1,0 +1,117 @@
+package io.skerry.metadata.command;
+
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Everybody waits while a command is executed: none reads a number of rows that is the product of
+/// two which its sender chooses.
+class BoundedWorkTest {
+  private final Scene scene = new Scene();
+  private long rows;
+
+  private final class Counting implements StateReader {
+    @Override
+    public <R extends Row> Optional<R> get(RowKey<R> key) {
+      rows++;
+      return scene.store().get(key);
+    }
+
+    @Override
+    public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
+      List<R> found = scene.store().scan(range, limit);
+      rows += found.size();
+      return found;
+    }
+  }
+
+  private Outcome counted(Command command) {
+    return new Batch(new Counting()).execute(new Submission(ALICE, Optional.empty(), command));
+  }
+
+  private CommitFile pieces(long session, int count, long first, int stride) {
+    NewChunk[] chunks = new NewChunk[count];
+    for (int i = 0; i < count; i++) {
+      chunks[i] =
+          scene.written(
+              session, scene.chunks(ALICE, session, 1).getFirst(), first + (long) i * stride, 1, 3);
+    }
+    return scene.commit(ALICE, session, scene.stat("f"), chunks);
+  }
+
+  private static FileTarget in(InodeId directory, String name) {
+    return new FileTarget(Scene.NAMESPACE, directory, List.of(new Name(name)));
+  }
+
+  /// Directories below each other; answers the lowest.
+  private InodeId chain(String top, int depth) {
+    InodeId at = scene.directory(ALICE, top, 0755).id();
+    for (int i = 1; i < depth; i++) {
+      at =
+          new InodeId(
+              scene
+                  .done(new MakeDirectory(scene.tick(), ALICE, in(at, "d"), Mode.of(0755)))
+                  .ids()
+                  .get(0));
+    }
+    return at;
+  }
+
+  @Test
+  void scatteredWritesIntoAFileOfManyPiecesLookAtEachAboutOnce() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1_500, 0, 2));
+    CommitFile scattered = pieces(session, 500, 0, 6);
+
+    assertInstanceOf(Outcome.Done.class, counted(scattered));
+
+    assertTrue(rows < 20_000, rows + " rows");
+    scene.done(scattered);
+    assertEquals(1_500, scene.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+  }
+
+  @Test
+  void aChangeOfAFileIsNotToldForAnyNumberOfDeepNames() {
+    scene.file(ALICE, "f", 0644);
+    for (int i = 0; i < 80; i++) {
+      scene.done(new MakeLink(scene.tick(), ALICE, at("f"), in(chain("c" + i, 100), "f")));
+    }
+
+    assertInstanceOf(Outcome.Done.class, counted(new Truncate(scene.tick(), ALICE, at("f"), 1)));
+
+    assertTrue(rows < FeedPen.DIRECTORIES_MAX + FeedPen.DEPTH_MAX, rows + " rows");
+  }
+
+  @Test
+  void deepFilesAreAppendedAFewAtATime() {
+    scene.file(ALICE, "f", 0644);
+    InodeId bottom = chain("c", 400);
+    List<FileTarget> sources = IntStream.range(0, 300).mapToObj(i -> in(bottom, "s" + i)).toList();
+    CreateFile.Empty empty =
+        new CreateFile.Empty(Scene.KEY, new ChunkDemand(0, 0, 0, List.of(), 0));
+    sources.forEach(
+        source -> scene.done(new CreateFile(scene.tick(), ALICE, source, Mode.of(0644), empty)));
+
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT, new Concatenate(scene.tick(), ALICE, at("f"), sources));
+    scene.done(new Concatenate(scene.tick(), ALICE, at("f"), sources.subList(0, 200)));
+  }
+}

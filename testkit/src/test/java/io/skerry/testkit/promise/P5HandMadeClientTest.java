@@ -1,0 +1,167 @@
+package io.skerry.testkit.promise;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.skerry.client.ClientConfig;
+import io.skerry.client.Skerry;
+import io.skerry.client.TokenLogin;
+import io.skerry.proto.rpc.EndSessionRequest;
+import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.OpenSessionReply;
+import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.security.MutualTls;
+import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// P5: what the library would never send harms nobody but its sender.
+@ExtendWith(SharedCluster.class)
+class P5HandMadeClientTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int CONNECTIONS = 4;
+  private static final int CALLS_OF_A_CONNECTION = 1_024;
+
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final LocalCluster cluster;
+
+  P5HandMadeClientTest(LocalCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  @AfterEach
+  void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+
+  private ManagedChannel channel(MutualTls tls, String server) throws IOException {
+    ManagedChannel channel =
+        NettyChannelBuilder.forTarget(server)
+            .sslContext(tls.clientContext())
+            .overrideAuthority(ServerNames.ofRole(Role.METADATA))
+            .directExecutor()
+            .build();
+    channels.add(channel);
+    return channel;
+  }
+
+  private SessionServiceGrpc.SessionServiceBlockingStub sessions(MutualTls tls, String server)
+      throws IOException {
+    return SessionServiceGrpc.newBlockingStub(channel(tls, server))
+        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private MutualTls byToken(String user, TokenScope scope) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      String token = admin.cluster().createAccessToken(user, "", Duration.ofHours(1), scope).text();
+      return ClientConfig.ofToken(TokenLogin.begin(token, PATIENCE)).tls();
+    }
+  }
+
+  /// The address of who leads the group of /demo.
+  private String leader() {
+    int number = Integer.parseInt(cluster.awaitLeader(1).substring("m".length()));
+    return cluster.metadataServers().get(number - 1);
+  }
+
+  @Test
+  void callsThatNeverSayWhatTheyWantLeavePlacesToOthers() throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createUser("greedy", 0, List.of());
+    }
+    MutualTls greedy = byToken("greedy", TokenScope.FULL);
+    String leader = leader();
+    AtomicInteger refused = new AtomicInteger();
+    for (int i = 0; i < CONNECTIONS; i++) {
+      ManagedChannel channel = channel(greedy, leader);
+      for (int call = 0; call < CALLS_OF_A_CONNECTION; call++) {
+        begin(channel, refused);
+      }
+    }
+
+    await().atMost(PATIENCE).until(() -> refused.get() >= CALLS_OF_A_CONNECTION);
+
+    try (Skerry alice = cluster.connect("alice")) {
+      alice.files().makeDirectory("/demo/beside-the-greedy", 0755);
+    }
+  }
+
+  /// Sends the headers of a call and nothing else; gRPC does that for streams only.
+  private static void begin(ManagedChannel channel, AtomicInteger refused) {
+    MethodDescriptor<StatRequest, StatReply> method =
+        NamespaceServiceGrpc.getStatMethod().toBuilder()
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .build();
+    channel
+        .newCall(method, CallOptions.DEFAULT)
+        .start(
+            new ClientCall.Listener<>() {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                if (code(status.asRuntimeException(trailers)).equals(Optional.of(ErrorCode.BUSY))) {
+                  refused.incrementAndGet();
+                }
+              }
+            },
+            new Metadata());
+  }
+
+  private static Optional<ErrorCode> code(StatusRuntimeException failure) {
+    return ErrorTrailer.detail(failure).map(ErrorDetail::getCode).map(ErrorCode::ofNumber);
+  }
+
+  @Test
+  void aTokenThatOnlyReadsEndsNoSessionOfItsUser() throws IOException {
+    MutualTls token = byToken("alice", new TokenScope(/* readOnly= */ true, "demo"));
+    MutualTls alice = cluster.config("alice", "a").tls();
+    // An election may come between any two calls.
+    await()
+        .atMost(PATIENCE)
+        .ignoreException(StatusRuntimeException.class)
+        .untilAsserted(
+            () -> {
+              String leader = leader();
+              OpenSessionReply hers =
+                  sessions(alice, leader)
+                      .openSession(OpenSessionRequest.newBuilder().setNamespace("demo").build());
+              EndSessionRequest end =
+                  EndSessionRequest.newBuilder()
+                      .setGroup(hers.getGroup())
+                      .setSession(hers.getSession())
+                      .build();
+
+              StatusRuntimeException refused =
+                  assertThrows(
+                      StatusRuntimeException.class, () -> sessions(token, leader).endSession(end));
+
+              assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(refused));
+            });
+  }
+}
