@@ -105,11 +105,14 @@ final class CommitLoop implements AutoCloseable {
   }
 
   /// Begins to take commands. Everything before this term must be applied.
-  void open(long term) {
+  ///
+  /// @param unvouched for how long no earlier leader has renewed a delegation
+  void open(long term, Duration unvouched) {
     try (StoreView view = store.view()) {
       List<Session> sessions = view.scan(Session.all(), Integer.MAX_VALUE);
       holds.lead(!sessions.isEmpty());
-      delegations.lead(term, sessions.stream().anyMatch(Session::delegations));
+      boolean delegated = sessions.stream().anyMatch(Session::delegations);
+      delegations.lead(term, delegated ? DelegationTable.LEASE.minus(unvouched) : Duration.ZERO);
     }
     locks.lead(term);
     openTerm = term;

@@ -67,7 +67,7 @@ public final class GroupReplica implements AutoCloseable {
     this.lease = lease(settings);
     this.reads =
         new ReplicaReads(settings, store, events, new ReadBarrier(node, lease), this::refusal);
-    events.attach(loop);
+    events.attach(loop, lease);
   }
 
   /// Opens the state and joins the group. The server's port must serve the transport, or soon will.
@@ -244,9 +244,9 @@ public final class GroupReplica implements AutoCloseable {
     return events.feedWaits();
   }
 
-  /// Whether this replica leads and nobody else can at this moment.
-  public boolean leased() {
-    return reads.leasedNow(loop.term());
+  /// Whether this replica leads and nobody else can at this moment, so that it may delegate.
+  public boolean vouches() {
+    return reads.vouches(loop.term());
   }
 
   /// What the commit loop has done while this replica led.

@@ -93,9 +93,14 @@ final class ReadBarrier {
   }
 
   /// Whether this replica leads and no other can do so yet.
-  boolean leased(Standing standing) {
+  private boolean leased(Standing standing) {
     return standing.term() != 0
         && lease.holds(standing.term(), standing.others())
         && node.isLeader(false);
+  }
+
+  /// The same for who gives clients delegations because of it.
+  boolean vouches(Standing standing) {
+    return leased(standing) && lease.vouches(standing.term(), standing.others());
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.metadata.raft;
 
 import com.alipay.sofa.jraft.Node;
 import io.skerry.metadata.codec.EncodedChange;
+import io.skerry.metadata.raft.lease.LeaseBook;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,6 +53,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private final AtomicLong bytesSinceSnapshot = new AtomicLong();
   private final AtomicLong snapshotAfterBytes = new AtomicLong(SNAPSHOT_LOG_BYTES);
   private volatile Optional<CommitLoop> loop = Optional.empty();
+  private volatile Optional<LeaseBook> lease = Optional.empty();
   private volatile List<String> members;
   private volatile List<String> others;
   private volatile long term;
@@ -71,7 +73,8 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   /// Before the node starts.
-  void attach(CommitLoop commitLoop) {
+  void attach(CommitLoop commitLoop, LeaseBook book) {
+    lease = Optional.of(book);
     loop = Optional.of(commitLoop);
   }
 
@@ -183,7 +186,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   public void leading(long newTerm) {
     term = newTerm;
     members(voters()); // Raft tells of changes only; the lease must count the voters that there are
-    loop.ifPresent(it -> it.open(newTerm));
+    loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().unvouched(newTerm, others)));
     LOG.info("group {}: leading in term {}", settings.group(), newTerm);
     tell(
         () -> {

@@ -76,9 +76,9 @@ final class ReplicaReads {
         : now;
   }
 
-  /// Whether this replica leads and nobody else can at this moment.
-  boolean leasedNow(long leading) {
-    return !closed && barrier.leased(standing(leading));
+  /// Whether this replica leads and nobody else can at this moment, so that it may delegate.
+  boolean vouches(long leading) {
+    return !closed && barrier.vouches(standing(leading));
   }
 
   ReadCounts counts() {

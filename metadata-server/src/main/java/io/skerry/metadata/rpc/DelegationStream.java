@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.model.Namespace;
@@ -111,7 +112,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
             replica,
             view ->
                 view.get(Session.key(session))
-                    .filter(row -> row.principal().equals(caller.principal()))
+                    .filter(caller::owns)
                     .filter(Session::delegations)
                     .isPresent());
     if (!own) {
@@ -120,10 +121,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     }
   }
 
-  /// Another leader waits for one lease before it changes anything; that counts only if it began to
-  /// lead after this.
+  /// Another leader changes nothing before a lease that began now has run out (ADR 0083).
   private static void requireLease(GroupReplica replica) {
-    if (!replica.leased()) {
+    if (!replica.vouches()) {
       throw new Failure(
           ErrorCode.NOT_LEADER,
           "this server does not lead group " + replica.group() + " under a lease now",
@@ -138,7 +138,10 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     Caller caller = access.caller();
     Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
     new Access.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
-    if (!lease.replica().leased()) {
+    if (answers instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
+      return; // answers would pile up here for a client that reads none
+    }
+    if (!lease.replica().vouches()) {
       return; // the next renewal may find a lease again
     }
     switch (lease.table().renew(lease.lease())) {

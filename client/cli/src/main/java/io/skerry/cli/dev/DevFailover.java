@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
     name = "failover",
     header = "Kill the leader again and again under load; time how long reads and changes stop.",
     description = {
-      "Half of the threads ask for a directory, half make and remove one. A time runs from the",
-      "kill (SIGKILL) to the end of the first call that was begun after it. The killed server is",
-      "started again and the cluster is well before the next try."
+      "Half of the threads ask for a directory, half make and remove one; delegations are on.",
+      "A time runs from the kill (SIGKILL) to the end of the first call that was begun after it.",
+      "The killed server is started again and the cluster is well before the next try."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev failover", "  skerry dev failover --tries 5 --threads 16 --json"})
@@ -35,6 +35,10 @@ public final class DevFailover implements Callable<Integer> {
   private static final int TRIES_MAX = 1_000;
   private static final int THREADS_MAX = 256;
   private static final int GROUP = 1;
+
+  /// The load holds delegations, as a mount does; not of its directory, which never rests.
+  private static final long CACHE_BYTES = 1 << 20;
+
   private static final long SUCCESSES_BETWEEN = 200;
   private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
   private static final Duration RECOVERY = Duration.ofMinutes(2);
@@ -77,7 +81,7 @@ public final class DevFailover implements Callable<Integer> {
     List<Outage> outages = new ArrayList<>();
     long errors;
     try (Skerry admin = cluster.admin(ADMIN_CALL);
-        Skerry user = new Connections(shell).open(List.of(path))) {
+        Skerry user = new Connections(shell).openKeeping(List.of(path), CACHE_BYTES, 0)) {
       user.files().makeDirectory(path.path(), 0755);
       FailoverLoad load = new FailoverLoad(user.files(), path.path(), threads);
       try (load) {

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /// have given it back or their leases have run out. The sender of a command is asked like everybody
 /// else. Over any bound nothing is granted, which costs speed only.
 public final class DelegationTable {
-  /// After a change of leader commands wait for one; with the election it stays below two seconds.
+  /// Short enough to run out while another leader is elected, with the usual election timeout.
   public static final Duration LEASE = Duration.ofMillis(600);
 
   /// What somebody changes is not granted before it has been left alone for so long.
@@ -63,15 +63,15 @@ public final class DelegationTable {
 
   /// This replica begins to lead.
   ///
-  /// @param delegations whether an earlier leader may have given any: then nothing that could be in
-  ///   a client's memory changes for one lease
-  public synchronized void lead(long term, boolean delegations) {
+  /// @param quiet for how long leases of an earlier leader may last: nothing that could be in a
+  ///   client's memory changes meanwhile
+  public synchronized void lead(long term, Duration quiet) {
     cease();
     long now = nanoClock.getAsLong();
     epoch++;
     unseenFlights = 0;
     changes.restart(now);
-    quietUntilNanos = delegations ? now + LEASE.toNanos() : now;
+    quietUntilNanos = now + quiet.toNanos();
     lastLease = term << TERM_SHIFT;
     open = true;
   }

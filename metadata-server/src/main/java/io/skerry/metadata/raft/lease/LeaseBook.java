@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.lease;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -139,6 +140,26 @@ public final class LeaseBook {
     List<Moment> answers =
         others.stream().filter(acknowledged::containsKey).map(acknowledged::get).toList();
     return rules.holds(others.size() + 1, answers, clock.get());
+  }
+
+  /// As leader: whether it may begin or renew a delegation now. If so it is bound as the voters are
+  /// that its lease rests on, for its own vote could end that lease at once.
+  public synchronized boolean vouches(long inTerm, Collection<String> others) {
+    if (!holds(inTerm, others)) {
+      return false;
+    }
+    Moment oldest = clock.get().before(rules.leaseNanos());
+    heard = oldest.isAfter(heard) ? oldest : heard;
+    return true;
+  }
+
+  /// As winner of this term: for how long, at least, no earlier leader has vouched (ADR 0083). Of
+  /// the voters who have elected this replica one is of the majority that its lease rested on.
+  ///
+  /// @param others the other voters
+  public synchronized Duration unvouched(long inTerm, Collection<String> others) {
+    boolean waited = !others.isEmpty() && !byInvitation(inTerm);
+    return waited ? Duration.ofNanos(rules.gapNanos()) : Duration.ZERO;
   }
 
   /// A read that shows less than this may go back behind what another replica has shown.

@@ -27,6 +27,13 @@ public record LeaseRules(long electionNanos) {
     return electionNanos / LEASE_PARTS;
   }
 
+  /// What lies at least between a moment at which a leader held its lease and an election that
+  /// nobody was invited to, less a tenth for clocks that run unevenly.
+  long gapNanos() {
+    long gap = electionNanos - leaseNanos();
+    return gap - gap / DRIFT_PARTS;
+  }
+
   /// Whether the leader may answer reads by itself.
   ///
   /// @param voters of the group, the leader among them

@@ -68,7 +68,7 @@ class DelegationTableTest {
   void aTreeAndALeader() {
     make("d");
     make("e");
-    table.lead(3, /* delegations= */ false);
+    table.lead(3, Duration.ZERO);
     pass(Duration.ofSeconds(2));
   }
 
@@ -220,7 +220,7 @@ class DelegationTableTest {
 
   @Test
   void aNewLeaderChangesNothingForOneLease() {
-    table.lead(4, /* delegations= */ true);
+    table.lead(4, DelegationTable.LEASE);
     Tried tried = run(mkdir("d/x"));
     assertFalse(tried.done);
     assertTrue(run(new OpenSession(ADMIN, 0)).done, "what nobody keeps is changed at once");

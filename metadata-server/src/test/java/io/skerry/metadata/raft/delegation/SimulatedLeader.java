@@ -12,6 +12,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -60,7 +61,7 @@ final class SimulatedLeader {
     this.random = random;
     this.store = store;
     this.table = new DelegationTable(time::nanos, task -> time.within(2, task));
-    table.lead(term, earlier);
+    table.lead(term, earlier ? DelegationTable.LEASE : Duration.ZERO);
   }
 
   DelegationTable table() {

@@ -260,4 +260,37 @@ final class P2LeaseTest {
     fresh.heard(TERM);
     assertFalse(fresh.mayVote(new Candidature(TERM + 1, false, false)));
   }
+
+  @Test
+  void nobodyWinsSoonerAfterALeaderHasVouchedThanTheWinnerBelieves() {
+    Candidature next = new Candidature(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
+    LeaseBook winner = running();
+    long believed = winner.unvouched(TERM + 1, OTHERS).toMillis();
+    assertEquals(360, believed);
+    for (long age = 0; age < 2 * ELECTION_MILLIS; age += 7) {
+      LeaseBook follower = running();
+      LeaseBook leader = leading();
+      follower.heard(TERM);
+      clocks.pass(age);
+      boolean vouched = leader.vouches(TERM, OTHERS);
+      assertEquals(age < LEASE_MILLIS, vouched);
+      clocks.pass(believed);
+
+      // One of the two is in every majority.
+      assertFalse(vouched && follower.mayVote(next), "the follower, at " + age);
+      assertFalse(vouched && leader.mayVote(next), "the leader, at " + age);
+      clocks.pass(ELECTION_MILLIS);
+      assertTrue(leader.mayVote(next));
+    }
+  }
+
+  @Test
+  void whoWasInvitedOrIsAloneHasNotWaited() {
+    LeaseBook book = running();
+    book.invited(TERM);
+
+    assertTrue(book.unvouched(TERM + 1, OTHERS).isZero());
+    assertFalse(book.unvouched(TERM + 2, OTHERS).isZero());
+    assertTrue(book.unvouched(TERM + 2, List.of()).isZero());
+  }
 }
