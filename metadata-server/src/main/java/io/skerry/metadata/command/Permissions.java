@@ -64,19 +64,22 @@ public final class Permissions {
     require(state, caller, inode, bits);
   }
 
-  /// Refuses unless the caller has at least this role. Whom a namespace was made for is always an
-  /// owner, so that nobody shuts everybody out.
+  /// Whether the caller has at least this role. Whom a namespace was made for is always an owner,
+  /// so that nobody shuts everybody out.
+  public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
+    Roles roles = namespace.roles();
+    return roles.everybody().includes(needed)
+        || caller.superuser()
+        || caller.uid() == namespace.uid()
+        || roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE).includes(needed)
+        || roles.groups().entrySet().stream()
+            .anyMatch(group -> group.getValue().includes(needed) && caller.in(group.getKey()));
+  }
+
+  /// Refuses unless he has.
   public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)
       throws RejectedException {
-    Roles roles = namespace.roles();
-    boolean has =
-        roles.everybody().includes(needed)
-            || caller.superuser()
-            || caller.uid() == namespace.uid()
-            || roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE).includes(needed)
-            || roles.groups().entrySet().stream()
-                .anyMatch(group -> group.getValue().includes(needed) && caller.in(group.getKey()));
-    if (!has) {
+    if (!hasRole(caller, namespace, needed)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
           "Permission denied: this takes the role %s in /%s, which its owners can grant"

@@ -17,8 +17,10 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.query.ForfeitedLocks;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
+import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -29,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,6 +106,34 @@ public final class GroupSteps {
           .addKeyValue("principal", session.principal())
           .log("session expired");
       end(session.id());
+    }
+  }
+
+  /// Lets the sessions run out that have locks which the role of their user allows no more.
+  void dismissForfeited() {
+    if (!replica.leading() || !directory.fresh()) {
+      return;
+    }
+    RootRows rows = directory.current();
+    String users = Role.USER.word() + '/';
+    Map<Integer, Namespace> namespaces =
+        rows.namespaces().stream().collect(Collectors.toMap(Namespace::id, Function.identity()));
+    ForfeitedLocks query =
+        new ForfeitedLocks(
+            principal ->
+                principal.startsWith(users)
+                    ? rows.user(principal.substring(users.length()))
+                    : Optional.empty(),
+            id -> Optional.ofNullable(namespaces.get(id)));
+    try (View view = replica.appliedView()) {
+      for (long session : query.answer(view)) {
+        if (leases.dismiss(session)) {
+          LOG.atInfo()
+              .addKeyValue("group", replica.group())
+              .addKeyValue("session", session)
+              .log("session has locks that its user's role allows no more; it is not renewed");
+        }
+      }
     }
   }
 

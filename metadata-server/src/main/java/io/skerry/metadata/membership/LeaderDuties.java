@@ -127,6 +127,7 @@ public final class LeaderDuties {
     if (replica.group() == groups.root().group()) {
       housekeeping.every(TEN_SECONDS, "ends of backups", steps.backups()::expire);
     } else {
+      housekeeping.every(TEN_SECONDS, "forfeited locks" + name, steps::dismissForfeited);
       Purge purge = new Purge(replica, clock);
       housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
       housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);

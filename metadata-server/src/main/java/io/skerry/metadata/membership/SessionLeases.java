@@ -35,11 +35,17 @@ public final class SessionLeases {
   private enum State {
     AWAKE,
     RESTING,
+    /// It is not renewed any more, and ends when its lease has run out.
+    DISMISSED,
     /// It is being ended, and is not renewed any more.
     ENDING
   }
 
-  private record Heard(long nanos, State state) {}
+  private record Heard(long nanos, State state) {
+    boolean closed() {
+      return state == State.DISMISSED || state == State.ENDING;
+    }
+  }
 
   SessionLeases(Duration lease, LongSupplier nanoClock) {
     this.lease = lease;
@@ -87,10 +93,14 @@ public final class SessionLeases {
 
   private boolean note(long session, State state) {
     Heard now = new Heard(nanoClock.getAsLong(), state);
-    return heard
-            .merge(session, now, (old, fresh) -> old.state() == State.ENDING ? old : fresh)
-            .state()
-        != State.ENDING;
+    return heard.merge(session, now, (old, fresh) -> old.closed() ? old : fresh).equals(now);
+  }
+
+  /// Renews a session no more. It does not end at once: its client relies on the lease that it has.
+  ///
+  /// @return whether that is new
+  boolean dismiss(long session) {
+    return note(session, State.DISMISSED);
   }
 
   /// Whether a session that had run out is still to be ended; it cannot be renewed from now on.
@@ -104,7 +114,7 @@ public final class SessionLeases {
 
   private boolean ranOut(Heard last, long now) {
     return switch (last.state()) {
-      case AWAKE -> now - last.nanos() > lease.toNanos();
+      case AWAKE, DISMISSED -> now - last.nanos() > lease.toNanos();
       case RESTING -> now - last.nanos() > RESTING_LEASES * lease.toNanos();
       case ENDING -> true;
     };

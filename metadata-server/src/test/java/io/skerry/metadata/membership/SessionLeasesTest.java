@@ -40,6 +40,19 @@ final class SessionLeasesTest {
   }
 
   @Test
+  void oneThatIsDismissedIsNotRenewedAndKeepsItsLastLease() {
+    commit(LOCKING);
+    assertTrue(leases.renew(LOCKING.id()));
+    assertTrue(leases.dismiss(LOCKING.id()));
+    assertFalse(expiredAfter(15));
+    assertFalse(leases.renew(LOCKING.id()));
+    assertFalse(leases.dismiss(LOCKING.id()));
+    assertFalse(expiredAfter(5));
+    assertTrue(expiredAfter(1));
+    assertTrue(leases.ends(LOCKING));
+  }
+
+  @Test
   void aNewLeaderWaitsForOneThatMayRest() {
     commit(PLAIN);
     assertFalse(expiredAfter(leases.restMillis() / 1_000 + 20));

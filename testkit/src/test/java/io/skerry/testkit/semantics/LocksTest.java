@@ -12,9 +12,11 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
 import io.skerry.client.LockHolder;
 import io.skerry.client.LockSpec;
+import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.BufferedReader;
@@ -98,6 +100,26 @@ final class LocksTest {
       assertTrue(b.tryLock(LockSpec.shared(0, 15)).isPresent());
       assertTrue(a.tryLock(LockSpec.shared(0, 5)).isPresent());
       assertTrue(a.tryLock(LockSpec.exclusive(0, 5)).isEmpty());
+    }
+  }
+
+  @Test
+  void whoHasLostHisRoleLosesTheLocksThatItGaveHim() throws Exception {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice");
+        Skerry bob = cluster.connect("bob")) {
+      admin.cluster().createNamespace(NamespaceSpec.of("roles").withOwner("alice").withMode(0777));
+      try (FileEditor his = edit(bob, "/roles/f")) {
+        FileLock lock = his.tryLock(ALL).orElseThrow();
+        bob.files().setMode("/roles/f", 0666);
+
+        alice.cluster().grantRole("roles", "everybody", NamespaceRole.READER);
+
+        try (FileEditor hers = edit(alice, "/roles/f")) {
+          got(waiting(hers, ALL)).close();
+        }
+        assertFalse(lock.isValid());
+      }
     }
   }
 
