@@ -2,14 +2,9 @@ package io.skerry.client;
 
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.ErrorCode;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +28,8 @@ import java.util.function.Consumer;
 /// @param contentCache keeps what was read of files, for the next time; empty: nothing is kept
 /// @param leaderHints remembers leaders between processes, so that the first call goes right
 /// @param login renews the certificate of who acts by an access token; empty for everybody else
+/// @param identityFiles where the certificate came from: a newer one of the same person that
+///   appears there is used within seconds
 /// @param followerReads whether a metadata server at the client's site is asked though no age is
 ///   allowed
 public record ClientConfig(
@@ -48,6 +45,7 @@ public record ClientConfig(
     Optional<ContentCache> contentCache,
     LeaderHints leaderHints,
     Optional<TokenLogin> login,
+    Optional<IdentityFiles> identityFiles,
     boolean followerReads) {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int PARALLELISM = 4;
@@ -112,6 +110,7 @@ public record ClientConfig(
         Optional.empty(),
         LeaderHints.inMemory(),
         Optional.empty(),
+        Optional.empty(),
         false);
   }
 
@@ -128,27 +127,21 @@ public record ClientConfig(
   /// @throws SkerryException if a file is missing or cannot be used, with a message that names it
   public static ClientConfig ofIdentity(Path folder, List<String> servers) throws SkerryException {
     try {
-      List<X509Certificate> chain = Pem.certificates(text(folder, "certificate.pem"));
-      PrivateKey key = Pem.privateKey(text(folder, "key.pem"));
-      X509Certificate authority = Pem.certificates(text(folder, "authority.pem")).get(0);
+      IdentityFiles files = IdentityFiles.in(folder);
+      MutualTls tls = files.read();
       PeerIdentity identity =
-          PeerIdentity.of(chain.get(0))
+          PeerIdentity.of(tls.chain().get(0))
               .orElseThrow(() -> new GeneralSecurityException("the certificate names no cluster"));
-      return of(identity.cluster(), servers, new MutualTls(key, chain, authority));
+      return of(identity.cluster(), servers, tls).withIdentityFiles(files);
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
           ErrorCode.UNAUTHENTICATED, "", "identity " + folder + ": " + e.getMessage(), e);
     }
   }
 
-  private static String text(Path folder, String name) throws SkerryException {
-    Path file = folder.resolve(name);
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new SkerryException(
-          ErrorCode.UNAUTHENTICATED, "", "cannot read the identity file " + file, e);
-    }
+  /// Goes on with the next certificate of the same person when it appears in these files.
+  public ClientConfig withIdentityFiles(IdentityFiles value) {
+    return with(it -> it.identityFiles = Optional.of(value));
   }
 
   /// Asks these metadata servers.
@@ -217,6 +210,7 @@ public record ClientConfig(
         it.contentCache,
         it.leaderHints,
         it.login,
+        it.identityFiles,
         it.followerReads);
   }
 
@@ -234,6 +228,7 @@ public record ClientConfig(
     private Optional<ContentCache> contentCache = contentCache();
     private LeaderHints leaderHints = leaderHints();
     private Optional<TokenLogin> login = login();
+    private Optional<IdentityFiles> identityFiles = identityFiles();
     private boolean followerReads = followerReads();
   }
 }

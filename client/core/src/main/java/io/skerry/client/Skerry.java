@@ -19,12 +19,16 @@ import io.skerry.client.metadata.TaskCalls;
 import io.skerry.client.transport.CertificateRenewal;
 import io.skerry.client.transport.Channels;
 import io.skerry.proto.bulk.ArrayPool;
+import io.skerry.proto.security.MutualTls;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// A connection to one cluster: one set of channels and sessions, shared by everything that is got
 /// from it. Close it when done; files that are still open then fail.
 public final class Skerry implements AutoCloseable {
   private final Channels channels;
+  private final Optional<TokenLogin> login;
   private final Optional<CertificateRenewal> renewal;
   private final Optional<BlockCache> kept;
   private final Sessions sessions;
@@ -38,7 +42,8 @@ public final class Skerry implements AutoCloseable {
   private Skerry(ClientConfig config) {
     kept = config.contentCache().map(BlockCache::open);
     channels = new Channels(config.tls());
-    renewal = config.login().map(login -> new CertificateRenewal(channels, login::renewed));
+    login = config.login();
+    renewal = certificates(config).map(present -> new CertificateRenewal(channels, present));
     MetadataRouter router =
         new MetadataRouter(channels, config.servers(), config.leaderHints(), config.callTimeout());
     boolean keeps = config.metadataCacheBytes() > 0;
@@ -66,6 +71,13 @@ public final class Skerry implements AutoCloseable {
     tasks = new WorkerTasks(new TaskSteps(new TaskCalls(router, sessions), data));
   }
 
+  private static Optional<Supplier<MutualTls>> certificates(ClientConfig config) {
+    if (config.login().isPresent()) {
+      return Optional.of(config.login().get()::renewed);
+    }
+    return config.identityFiles().map(files -> new JoinedAgain(files, config.tls())::look);
+  }
+
   /// Takes note of the cluster; the first call connects.
   ///
   /// @throws IllegalArgumentException if the directory for contents cannot be used
@@ -79,6 +91,14 @@ public final class Skerry implements AutoCloseable {
 
   public ClusterAdmin cluster() {
     return cluster;
+  }
+
+  /// When this client is shut out: the end of its access token, or of its certificate unless its
+  /// user joins again before.
+  public Instant accessEnds() {
+    return login
+        .map(TokenLogin::ends)
+        .orElseGet(() -> channels.tls().chain().get(0).getNotAfter().toInstant());
   }
 
   /// What the cluster's own workers do.

@@ -14,6 +14,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Consumer;
 
 /// A directory of a cluster that is mounted over a folder of this machine, by this process. All
@@ -25,13 +26,20 @@ public final class Mount implements AutoCloseable {
   /// After the mount was taken away, for programs that still have files open.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
+  private final Skerry skerry;
   private final MountPoint point;
   private final MountedFiles files;
   private final FuseServer server;
   private final Consumer<String> log;
   private boolean closed;
 
-  private Mount(MountPoint point, MountedFiles files, FuseServer server, Consumer<String> log) {
+  private Mount(
+      Skerry skerry,
+      MountPoint point,
+      MountedFiles files,
+      FuseServer server,
+      Consumer<String> log) {
+    this.skerry = skerry;
     this.point = point;
     this.files = files;
     this.server = server;
@@ -77,13 +85,14 @@ public final class Mount implements AutoCloseable {
       device.close();
       throw e;
     }
-    return new Mount(point, files, server, log);
+    return new Mount(skerry, point, files, server, log);
   }
 
   /// Waits until somebody has unmounted it.
   public void awaitEnd() throws InterruptedException {
+    AccessReminder reminder = new AccessReminder();
     while (!server.awaitEnd(POLL)) {
-      // Only unmounting ends it.
+      reminder.line(Instant.now(), skerry.accessEnds()).ifPresent(log);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.cli.setup.NodeFiles;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.FileReader;
 import io.skerry.client.JoinClient;
@@ -17,12 +18,16 @@ import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /// P5: a certificate that is revoked opens nothing any more, at metadata servers and storage nodes.
 @ExtendWith(SharedCluster.class)
@@ -67,6 +72,41 @@ class P5RevocationTest {
         awaitRefused(() -> carol.files().list("/demo"));
       }
     }
+  }
+
+  @Test
+  void aProgramGoesOnWithTheNextCertificateOfItsUserAndWithNobodyElses(
+      LocalCluster cluster, @TempDir Path folder) throws Exception {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createUser("dora", 0, List.of());
+      admin.cluster().createUser("emil", 0, List.of());
+      NodeFiles.writeIdentity(folder, joined(admin, "dora"));
+      try (Skerry dora =
+          Skerry.connect(ClientConfig.ofIdentity(folder, cluster.metadataServers()))) {
+        admin.cluster().revokeUser("dora");
+        awaitRefused(() -> dora.files().stat("/demo"));
+
+        NodeFiles.writeIdentity(folder, joined(admin, "emil"));
+        await()
+            .during(Duration.ofSeconds(3))
+            .atMost(BOUND)
+            .untilAsserted(() -> assertThrows(SkerryException.class, dora.cluster()::whoAmI));
+
+        NodeFiles.writeIdentity(folder, joined(admin, "dora"));
+        await()
+            .atMost(BOUND)
+            .ignoreExceptions()
+            .until(() -> dora.cluster().whoAmI().name().equals("dora"));
+        X509Certificate next =
+            Pem.certificates(Files.readString(folder.resolve("certificate.pem"))).getFirst();
+        assertEquals(next.getNotAfter().toInstant(), dora.accessEnds());
+      }
+    }
+  }
+
+  private static JoinedIdentity joined(Skerry admin, String user) throws SkerryException {
+    String token = admin.cluster().createToken("user", user, "a", "r1", TOKEN_LIFE);
+    return JoinClient.join(token, List.of(), BOUND);
   }
 
   @Test

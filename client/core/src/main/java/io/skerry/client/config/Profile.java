@@ -2,6 +2,7 @@ package io.skerry.client.config;
 
 import io.skerry.client.ClientConfig;
 import io.skerry.client.ContentCache;
+import io.skerry.client.IdentityFiles;
 import io.skerry.client.LeaderHints;
 import io.skerry.proto.security.MutualTls;
 import java.nio.file.Path;
@@ -71,10 +72,13 @@ public record Profile(
 
   /// How a client connects as this identity, or as the default one.
   public ClientConfig clientConfig(Optional<String> asked) {
-    MutualTls tls = identityOrFail(asked).load();
+    Identity files = identityOrFail(asked);
+    MutualTls tls = files.load();
     LeaderHints kept = hints.<LeaderHints>map(HintFile::new).orElseGet(LeaderHints::inMemory);
     ClientConfig config =
         ClientConfig.of(Identity.cluster(tls), servers, tls)
+            .withIdentityFiles(
+                new IdentityFiles(files.certificate(), files.key(), files.authority()))
             .withLeaderHints(kept)
             .withMetadataCacheBytes(metadata.cacheBytes())
             .withMetadataStaleness(metadata.staleness())

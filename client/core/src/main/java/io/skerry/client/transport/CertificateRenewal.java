@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Keeps the connections of a client whose certificates are short-lived on the present one.
+/// Keeps the connections of a client whose certificate is replaced on the present one.
 public final class CertificateRenewal implements AutoCloseable {
   /// Certificates live for ten seconds at least and are renewed at half that.
   private static final long LOOK_MILLIS = 2_000;

@@ -77,6 +77,11 @@ public final class Channels implements AutoCloseable {
     return connected(new Target(address, ServerNames.ofNode(Role.STORAGE, node))).channel();
   }
 
+  /// What channels are opened with.
+  public synchronized MutualTls tls() {
+    return tls;
+  }
+
   /// Opens channels with this certificate from now on.
   synchronized void use(MutualTls next) {
     if (closed || next.equals(tls)) {

@@ -1,0 +1,37 @@
+package io.skerry.client;
+
+import io.skerry.proto.security.MutualTls;
+import io.skerry.proto.security.Pem;
+import io.skerry.proto.types.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/// The three PEM files of an identity, as joining wrote them.
+public record IdentityFiles(Path certificate, Path key, Path authority) {
+  /// Under their usual names in one folder.
+  public static IdentityFiles in(Path folder) {
+    return new IdentityFiles(
+        folder.resolve("certificate.pem"),
+        folder.resolve("key.pem"),
+        folder.resolve("authority.pem"));
+  }
+
+  MutualTls read() throws SkerryException, GeneralSecurityException {
+    List<X509Certificate> chain = Pem.certificates(text(certificate));
+    return new MutualTls(
+        Pem.privateKey(text(key)), chain, Pem.certificates(text(authority)).get(0));
+  }
+
+  static String text(Path file) throws SkerryException {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new SkerryException(
+          ErrorCode.UNAUTHENTICATED, "", "cannot read the identity file " + file, e);
+    }
+  }
+}
