@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -68,6 +69,23 @@ class P2KernelMemoryTest extends MountScene {
       }
       assertTrue(recalled < Duration.ofMillis(5 * 500).toNanos(), "changes wait for leases");
     }
+  }
+
+  @Test
+  void aWriteIsOneRequestAndStillTakesSetIdBitsAway() throws Exception {
+    Path folder = mount("one").folder();
+    Files.write(folder.resolve("file"), bytes(1));
+    try (FileChannel open = FileChannel.open(folder.resolve("file"), StandardOpenOption.WRITE)) {
+      long before = MountRequests.count(folder, "GETXATTR");
+      for (int i = 0; i < 100; i++) {
+        open.write(ByteBuffer.allocate(4_096));
+      }
+      assertTrue(MountRequests.count(folder, "GETXATTR") - before < 10);
+
+      files().setMode(remote + "/file", 04755);
+      open.write(ByteBuffer.allocate(1));
+    }
+    assertEquals(0755, files().stat(remote + "/file").mode());
   }
 
   @Test

@@ -48,13 +48,7 @@ final class ChunkCipher {
 
   private void seal(Cipher cipher, ByteBuffer plain, byte[] target, int offset) {
     try {
-      int unused =
-          cipher.doFinal(
-              plain.array(),
-              plain.arrayOffset() + plain.position(),
-              plain.remaining(),
-              target,
-              offset);
+      finish(cipher, plain, target, offset, SEALING);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a block of " + chunk + " cannot be sealed", e);
     }
@@ -77,13 +71,7 @@ final class ChunkCipher {
 
   private boolean open(Cipher cipher, ByteBuffer sealed, byte[] target, int offset) {
     try {
-      int unused =
-          cipher.doFinal(
-              sealed.array(),
-              sealed.arrayOffset() + sealed.position(),
-              sealed.remaining(),
-              target,
-              offset);
+      finish(cipher, sealed, target, offset, OPENING);
       return true;
     } catch (AEADBadTagException e) {
       return false;
@@ -92,9 +80,17 @@ final class ChunkCipher {
     }
   }
 
+  private static void finish(
+      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherPractice practice)
+      throws GeneralSecurityException {
+    long began = System.nanoTime();
+    int start = source.arrayOffset() + source.position();
+    int bytes = cipher.doFinal(source.array(), start, source.remaining(), target, offset);
+    practice.took(bytes, System.nanoTime() - began);
+  }
+
   private Cipher prepared(int mode, int block, byte[] context) {
     try {
-      (mode == Cipher.ENCRYPT_MODE ? SEALING : OPENING).next();
       Cipher cipher = CIPHER.get();
       cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, SealedLayout.nonce(block)));
       cipher.updateAAD(context);

@@ -8,58 +8,81 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Lets Java find its fast code for AES-GCM early. That stands in for calls of methods that were
-/// compiled to the end, and those are compiled after some thousand calls: with blocks of 64 KiB
-/// after hundreds of megabytes at a twentieth of the speed. So whoever has sealed or opened a few
-/// blocks calls them thousands of times with tiny messages, which takes some 50 ms, once in the
-/// life of a process.
+/// compiled to the end, and those are compiled after some thousand calls, more while the compiler
+/// is busy: with blocks of 64 KiB after hundreds of megabytes at a twentieth of the speed. They are
+/// thrown away again when a block of another kind comes. So whenever blocks are slow the methods
+/// are called thousands of times with tiny messages, which takes some 50 ms.
 final class CipherPractice {
-  /// These take as long by themselves; who moves no more loses nothing.
-  private static final int BLOCKS = 48;
+  /// Slow bytes that take as long by themselves; who moves no more loses nothing.
+  static final int SLOW_BYTES = 2 << 20;
+
+  /// In the life of a process: on a processor or a Java without fast code nothing helps.
+  static final int ROUNDS_MAX = 20;
+
+  /// The time of a smaller block is that of its preparation.
+  private static final int JUDGED_BYTES_MIN = 16 << 10;
+
+  /// Fast code takes less than one, slow code more than ten.
+  private static final int SLOW_NANOS_PER_BYTE = 6;
 
   private static final int CALLS = 6_000;
-  private static final int MESSAGE_BYTES = 64;
+
+  /// Java has ways of its own for a last part of 16 bytes and for multiples of 512.
+  private static final int[] MESSAGE_BYTES = {64, 37, 64, 512, 64, 37, 64, 549};
+
   private static final int TAG_BYTES = 16;
   private static final int NONCE_BYTES = 12;
 
   private final int mode;
-  private final AtomicInteger blocks = new AtomicInteger();
+  private final AtomicInteger slowBytes = new AtomicInteger();
+  private final AtomicInteger rounds = new AtomicInteger();
 
   /// @param mode ENCRYPT_MODE or DECRYPT_MODE of Cipher
   CipherPractice(int mode) {
     this.mode = mode;
   }
 
-  /// To be called before each block.
-  void next() {
-    if (blocks.get() < BLOCKS && blocks.incrementAndGet() == BLOCKS) {
-      try {
-        run(Cipher.getInstance("AES/GCM/NoPadding"));
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this Java's AES-GCM does not open what it has sealed", e);
-      }
+  /// To be called after each block.
+  ///
+  /// @return whether it has practised
+  boolean took(int bytes, long nanos) {
+    if (bytes < JUDGED_BYTES_MIN || rounds.get() >= ROUNDS_MAX) {
+      return false;
     }
+    if (nanos < (long) SLOW_NANOS_PER_BYTE * bytes) {
+      slowBytes.set(0); // single ones are slow because their thread had to wait
+      return false;
+    }
+    int slow = slowBytes.addAndGet(bytes);
+    if (slow < SLOW_BYTES || !slowBytes.compareAndSet(slow, 0)) {
+      return false;
+    }
+    rounds.incrementAndGet();
+    try {
+      run(Cipher.getInstance("AES/GCM/NoPadding"));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java's AES-GCM does not open what it has sealed", e);
+    }
+    return true;
   }
 
   private void run(Cipher cipher) throws GeneralSecurityException {
     SecretKeySpec key = new SecretKeySpec(new byte[32], "AES"); // protects nothing
-    byte[] plain = new byte[MESSAGE_BYTES];
-    byte[] sealed = new byte[MESSAGE_BYTES + TAG_BYTES];
-    cipher.init(Cipher.ENCRYPT_MODE, key, nonce(CALLS));
-    int written = cipher.doFinal(plain, 0, plain.length, sealed, 0);
-    boolean sealing = mode == Cipher.ENCRYPT_MODE;
-    for (int i = 0; i < CALLS; i++) {
-      cipher.init(mode, key, nonce(sealing ? i : CALLS));
-      written +=
-          sealing
-              ? cipher.doFinal(plain, 0, plain.length, sealed, 0)
-              : cipher.doFinal(sealed, 0, sealed.length, plain, 0);
+    byte[][] sealed = new byte[MESSAGE_BYTES.length][];
+    for (int kind = 0; kind < sealed.length; kind++) {
+      cipher.init(Cipher.ENCRYPT_MODE, key, nonce(kind));
+      sealed[kind] = cipher.doFinal(new byte[MESSAGE_BYTES[kind]]);
     }
-    if (written < CALLS) {
-      throw new GeneralSecurityException("nothing was written");
+    byte[] target = new byte[1 << 10];
+    for (int i = 0; i < CALLS; i++) {
+      int kind = i % sealed.length;
+      int length = MESSAGE_BYTES[kind] + (mode == Cipher.ENCRYPT_MODE ? 0 : TAG_BYTES);
+      cipher.init(mode, key, nonce(kind));
+      int unused = cipher.doFinal(sealed[kind], 0, length, target, 0);
     }
   }
 
-  /// Java refuses to seal twice with the same one.
+  /// Java refuses to seal twice in a row with the same one.
   private static GCMParameterSpec nonce(int number) {
     byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(number).array();
     return new GCMParameterSpec(TAG_BYTES * 8, nonce);

@@ -35,6 +35,9 @@ record Negotiation(int major, int minor, int readAheadBytes, int flags) {
 
   private static final int MAX_PAGES = 1 << 22;
 
+  /// The same, and the kernel (5.11) need not ask for a file's capabilities before every write.
+  private static final int CLEARS_PRIVILEGES = 1 << 28;
+
   private static final int BACKGROUND_MAX = 64;
   private static final int CONGESTION = 48;
   private static final int PAGE_BYTES = 4096;
@@ -68,6 +71,7 @@ record Negotiation(int major, int minor, int readAheadBytes, int flags) {
             | ASYNC_DIRECT_IO
             | PARALLEL_DIRECTORY_CALLS
             | CLEARS_SET_ID
+            | CLEARS_PRIVILEGES
             | MAX_PAGES;
     if (namesMayBeKept) {
       wanted |= READDIRPLUS | READDIRPLUS_AUTO;
