@@ -701,6 +701,7 @@
             <arg>-Werror</arg>
             <!-- It has ended before what a second compiler makes of it would pay. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
