@@ -19,8 +19,9 @@ final class AccessReminder {
     }
     next = now.plus(PAUSE);
     return Optional.of(
-        "warning: access to the cluster ends at %s; after skerry join with a new token this mount"
-                .formatted(accessEnds)
-            + " goes on by itself, unless it acts by an access token: then mount again");
+        "warning: access to the cluster ends at "
+            + accessEnds
+            + "; run skerry join with a new token and this mount's configuration file"
+            + " (SKERRY_CONFIG), or, if it acts by an access token, mount again");
   }
 }

@@ -76,23 +76,22 @@ record Reach(StateReader state, Set<Integer> without) {
     return state.get(PlacementGroup.key(chunk.pg())).stream()
         .flatMap(group -> group.members().stream())
         .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
-        .flatMap(member -> state.get(Node.key(member.node())).map(it -> copy(it, member)).stream());
+        .flatMap(
+            member ->
+                state.get(Node.key(member.node())).map(it -> copy(it, member, chunk)).stream());
   }
 
-  /// One that leaves may have been filled before, and not with everything.
-  private Copy copy(Node node, Member member) {
-    boolean sure = member.state() != State.LEAVING && member.state() != State.SURPLUS;
+  /// One that leaves may have been filled before, and not with everything; and it may have taken a
+  /// chunk that was committed only afterwards.
+  private Copy copy(Node node, Member member, Chunk chunk) {
+    boolean sure =
+        member.writes() || (member.state() == State.MOVING && chunk.epoch() < member.since());
     return new Copy(node, node.up() && !without.contains(node.id()), sure);
   }
 
   private boolean mayHave(Member member, Chunk chunk) {
-    boolean older = chunk.epoch() < member.since();
     boolean should =
-        switch (member.state()) {
-          case FULL -> true;
-          case MOVING, LEAVING, SURPLUS -> older;
-          case FILLING -> !older || told(member, chunk);
-        };
+        member.state() != State.FILLING || chunk.epoch() >= member.since() || told(member, chunk);
     return should && state.get(Debt.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
   }
 

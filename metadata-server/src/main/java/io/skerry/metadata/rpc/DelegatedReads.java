@@ -28,7 +28,7 @@ final class DelegatedReads {
   /// @param staleness how old the answer may be; such a one is not delegated
   record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
     static Asked of(FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
-      return new Asked(ask.place().replica(), ask.caller().principal(), lease, staleness);
+      return new Asked(ask.place().replica(), ask.caller().sessionOwner(), lease, staleness);
     }
   }
 

@@ -85,7 +85,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     requireSession(place.replica(), caller, message.getSession());
     requireLease(place.replica());
     Client holder =
-        new Client(place.namespace().id(), message.getSession(), caller.principal(), this);
+        new Client(place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
     OptionalLong lease = place.replica().delegations().begin(holder);
     if (lease.isEmpty()) {
       throw new Failure(ErrorCode.BUSY, "no lease now: too many clients, or the session is ending");

@@ -52,7 +52,7 @@ final class ReadCalls {
     HoldCalls.Holder holder = new HoldCalls.Holder(caller, request.getSession());
     return reads.read(
         new DelegatedReads.Asked(
-            place.replica(), caller.principal(), request.getDelegationLease(), staleness),
+            place.replica(), caller.sessionOwner(), request.getDelegationLease(), staleness),
         (rows, index) -> {
           OpenForRead.Content content = query.answer(rows);
           hold(rows, place, content, holder);

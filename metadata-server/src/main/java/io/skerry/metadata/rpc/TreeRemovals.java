@@ -62,7 +62,8 @@ final class TreeRemovals {
         return new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood, known);
       }
       if (GroupCalls.patienceMillis() < SPARED_MILLIS) {
-        throw new Failure(ErrorCode.RETRY, "the tree is still being inspected");
+        throw new Failure(
+            ErrorCode.RETRY, "the tree is still being inspected; it takes a longer timeout");
       }
     }
   }

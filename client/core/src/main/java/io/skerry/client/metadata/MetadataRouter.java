@@ -181,7 +181,8 @@ public final class MetadataRouter {
                 + callTimeout.toSeconds()
                 + " s (asked "
                 + search.asked()
-                + "): is a majority of them running?";
+                + "): is a majority of them running?"
+                + search.postponed().map(why -> " One had said: " + why + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;
     return open
         ? new CallFailedException(

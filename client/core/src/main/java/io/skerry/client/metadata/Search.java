@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The order in which one call asks the servers: where the last one pointed, else the next in the
@@ -17,6 +18,7 @@ final class Search {
   private final Map<String, Integer> silences = new HashMap<>();
   private int position;
   private String next;
+  private Optional<String> postponed = Optional.empty();
 
   Search(List<String> row) {
     this.row = row;
@@ -44,6 +46,7 @@ final class Search {
       hopeless.remove(server);
     }
     if (verdict.next() == Next.SAME_SERVER) {
+      postponed = Optional.of(verdict.message()).filter(why -> !why.isEmpty());
       return;
     }
     String pointed = verdict.leader().orElse(server);
@@ -62,6 +65,11 @@ final class Search {
   /// Whether every server of the row failed in a way that waiting does not mend.
   boolean allHopeless() {
     return hopeless.containsAll(row);
+  }
+
+  /// Why a server has said last that it will answer later.
+  Optional<String> postponed() {
+    return postponed;
   }
 
   String asked() {
