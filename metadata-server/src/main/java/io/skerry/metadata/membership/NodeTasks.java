@@ -126,10 +126,10 @@ public final class NodeTasks {
     if (rebuild.isPresent()) {
       sources = sources.stream().filter(source -> up(state, source)).toList();
     }
-    // Who owes may yet hold what nobody else has, since a receipt was lost: if no source answers it
-    // is asked in any case, though new copies are not for members that leave.
-    boolean needed = sources.stream().noneMatch(source -> up(state, source));
-    return needed || owing.get().writes()
+    // Who owes may yet hold what nobody else has, since a receipt was lost: unless a node is up
+    // that surely has it, it is asked in any case, though new copies are not for who leaves.
+    return owing.get().writes()
+            || CodedChunks.holders(state, chunk.get()).stream().noneMatch(node -> up(state, node))
         ? Optional.of(new Fetch(chunk.get(), group.get(), debt.replace(), sources, rebuild))
         : Optional.empty();
   }
