@@ -67,7 +67,7 @@ final class RestoredSnapshotTest {
 
   @Test
   void everyReplicaBeginsWithTheRestoredState() throws Exception {
-    TestPki pki = new TestPki(CLUSTER);
+    TestPki pki = TestPki.shared(CLUSTER);
     List<String> addresses = new ArrayList<>();
     List<MutualTls> identities = new ArrayList<>();
     for (int i = 0; i < 3; i++) {

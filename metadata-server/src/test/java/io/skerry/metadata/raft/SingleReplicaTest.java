@@ -49,7 +49,8 @@ final class SingleReplicaTest {
   @BeforeEach
   void open() throws IOException, GeneralSecurityException {
     self = "127.0.0.1:" + TestPorts.next();
-    transport = new RaftTransport(new TestPki("skerry-test").identity(Role.METADATA, "m1"), self);
+    transport =
+        new RaftTransport(TestPki.shared("skerry-test").identity(Role.METADATA, "m1"), self);
   }
 
   @AfterEach

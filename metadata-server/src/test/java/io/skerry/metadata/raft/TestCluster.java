@@ -39,7 +39,7 @@ final class TestCluster {
 
   TestCluster(Path directory) throws IOException, GeneralSecurityException {
     this.directory = directory;
-    TestPki pki = new TestPki(CLUSTER);
+    TestPki pki = TestPki.shared(CLUSTER);
     for (int i = 0; i < 3; i++) {
       addresses.add("127.0.0.1:" + TestPorts.next());
       identities.add(pki.identity(Role.METADATA, "m" + (i + 1)));

@@ -7,12 +7,26 @@ import io.skerry.proto.types.Role;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// A certificate authority for one test.
 public final class TestPki {
+  private static final Map<String, TestPki> SHARED = new HashMap<>();
+
   private final String cluster;
   private final CertificateAuthority authority;
+
+  /// The same one for all tests of a cluster of this name: its key takes seconds to make.
+  public static synchronized TestPki shared(String cluster) throws GeneralSecurityException {
+    TestPki known = SHARED.get(cluster);
+    if (known == null) {
+      known = new TestPki(cluster);
+      SHARED.put(cluster, known);
+    }
+    return known;
+  }
 
   public TestPki(String cluster) throws GeneralSecurityException {
     this.cluster = cluster;

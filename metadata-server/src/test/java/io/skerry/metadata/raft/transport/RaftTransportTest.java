@@ -58,7 +58,7 @@ final class RaftTransportTest {
 
   @BeforeEach
   void listen() throws IOException, GeneralSecurityException {
-    pki = new TestPki(CLUSTER);
+    pki = TestPki.shared(CLUSTER);
     MutualTls tls = pki.identity(Role.METADATA, "m1");
     transport = new RaftTransport(tls, "127.0.0.1:1");
     port =
