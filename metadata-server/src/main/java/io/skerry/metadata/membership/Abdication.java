@@ -1,10 +1,12 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.Succession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
@@ -13,6 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 public final class Abdication implements AutoCloseable {
   /// After as long, an election would have done the same.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /// For clients that are on their way here, to be sent on rather than find a closed port.
+  private static final Duration LINGER = Duration.ofMillis(300);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -27,22 +32,28 @@ public final class Abdication implements AutoCloseable {
 
   @Override
   public void close() {
-    // Group 0 last: files do not wait for it.
+    // Group 0 first and alone: files do not wait for it, and their elections have the processors.
     List<GroupReplica> all = List.copyOf(replicas);
-    handOver(all.subList(1, all.size()));
+    boolean led = all.stream().anyMatch(GroupReplica::leading);
     handOver(all.subList(0, 1));
+    handOver(all.subList(1, all.size()));
+    if (led && all.stream().allMatch(this::follows)) {
+      LockSupport.parkNanos(LINGER.toNanos());
+    }
   }
 
   private void handOver(List<GroupReplica> groups) {
     List<GroupReplica> changing = new ArrayList<>();
+    List<CompletableFuture<Void>> asked = new ArrayList<>();
     for (GroupReplica replica : groups) {
       successor(replica)
           .ifPresent(
               address -> {
-                replica.handOver(address);
+                asked.add(replica.succession().handOver(address));
                 changing.add(replica);
               });
     }
+    asked.forEach(CompletableFuture::join);
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!changing.stream().allMatch(this::follows) && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(POLL.toNanos());
@@ -55,7 +66,7 @@ public final class Abdication implements AutoCloseable {
     int voters = replica.members().size();
     return others.size() <= voters / 2
         ? Optional.empty()
-        : Optional.of(others.size() == voters - 1 ? GroupReplica.FURTHEST : others.getFirst());
+        : Optional.of(others.size() == voters - 1 ? Succession.FURTHEST : others.getFirst());
   }
 
   private boolean follows(GroupReplica replica) {

@@ -93,7 +93,7 @@ public final class LeaderFitness {
                     ? "leadership handed over: this server leaves, its disk is full or damaged, or"
                         + " its clock is off"
                     : "leadership handed over: the group is at home elsewhere");
-        replica.handOver(better.get());
+        var _ = replica.succession().handOver(better.get());
       }
     }
   }

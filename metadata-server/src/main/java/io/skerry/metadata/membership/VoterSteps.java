@@ -94,7 +94,7 @@ public final class VoterSteps {
   }
 
   void step() throws InterruptedException, ExecutionException, TimeoutException {
-    if (running.isPresent() && !settle(running.get())) {
+    if (replica.succession().handingOver() || (running.isPresent() && !settle(running.get()))) {
       return;
     }
     if (sleeper.isPresent() && wake(sleeper.get())) {
@@ -188,7 +188,7 @@ public final class VoterSteps {
         .addKeyValue("why", why)
         .log("leadership handed over");
     pause(address);
-    replica.handOver(address);
+    var _ = replica.succession().handOver(address);
   }
 
   private void pause(String address) {

@@ -3,7 +3,6 @@ package io.skerry.metadata.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
-import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import io.skerry.metadata.codec.GroupIdentity;
@@ -33,9 +32,6 @@ import org.slf4j.LoggerFactory;
 /// This server's replica of one group: takes commands while it leads, answers reads, follows
 /// otherwise.
 public final class GroupReplica implements AutoCloseable {
-  /// For [#handOver]: the voter that has most of the log.
-  public static final String FURTHEST = PeerId.ANY_PEER.toString();
-
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(1);
@@ -51,6 +47,7 @@ public final class GroupReplica implements AutoCloseable {
   private final DiskReserve reserve;
   private final LeaseBook lease;
   private final ReplicaReads reads;
+  private final Succession succession;
   private volatile boolean closed;
 
   private GroupReplica(GroupSettings settings, GroupIdentity identity, MetadataStore store) {
@@ -67,6 +64,7 @@ public final class GroupReplica implements AutoCloseable {
     this.lease = lease(settings);
     this.reads =
         new ReplicaReads(settings, store, events, new ReadBarrier(node, lease), this::refusal);
+    this.succession = new Succession(settings, node, events, loop, lease);
     events.attach(loop, lease);
   }
 
@@ -204,13 +202,9 @@ public final class GroupReplica implements AutoCloseable {
     return reserve.space();
   }
 
-  /// Asks another voter to lead in place of this replica, which goes on if that one does not take
-  /// over in time.
-  public void handOver(String address) {
-    Status status = node.transferLeadershipTo(NodeTuning.peer(address));
-    if (!status.isOk()) {
-      LOG.warn("group {}: {} cannot take over: {}", settings.group(), address, status);
-    }
+  /// How another replica comes to lead.
+  public Succession succession() {
+    return succession;
   }
 
   /// Changes who votes or learns, if this replica leads. Completes when the change is committed,
@@ -319,8 +313,7 @@ public final class GroupReplica implements AutoCloseable {
     closed = true;
     reads.close();
     loop.close();
-    node.shutdown();
-    if (joined(STOP_TIMEOUT)) {
+    if (Shutdown.within(STOP_TIMEOUT, node)) {
       store.close();
     } else {
       LOG.error("group {} does not stop; its state is left open", settings.group());
@@ -341,11 +334,12 @@ public final class GroupReplica implements AutoCloseable {
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.enter(settings.name(), lease);
     TransportOptions options = new TransportOptions(transport, lease);
-    if (!node.init(NodeTuning.options(settings, options, machine))) {
+    if (!ElectionTimers.with(
+        succession, () -> node.init(NodeTuning.options(settings, options, machine)))) {
       closed = true;
       loop.close();
-      node.shutdown();
-      if (!joined(ABANDON_TIMEOUT)) { // JRaft waits for parts that it has not started
+      if (!Shutdown.within(
+          ABANDON_TIMEOUT, node)) { // JRaft waits for parts that it has not started
         LOG.debug("group {}: the refused node is not waited for", settings.group());
       }
       events.close();
@@ -355,6 +349,7 @@ public final class GroupReplica implements AutoCloseable {
               + " cannot be opened; move the whole directory of this group away and start again:"
               + " the server then takes the state from its peers");
     }
+    lease.listening();
   }
 
   /// Reads rows here for damage: {@link MetadataStore#verify}.
@@ -370,25 +365,6 @@ public final class GroupReplica implements AutoCloseable {
   private RefusedException refusal(ErrorCode code, String message) {
     return new RefusedException(
         code, "group " + settings.group() + ": " + message, leaderAddress().orElse(""));
-  }
-
-  private boolean joined(Duration timeout) {
-    Thread waiter = Thread.ofPlatform().daemon().name("raft-join").unstarted(this::joinNode);
-    waiter.start();
-    try {
-      return waiter.join(timeout);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  private void joinNode() {
-    try {
-      node.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private static PeerId self(GroupSettings settings) {

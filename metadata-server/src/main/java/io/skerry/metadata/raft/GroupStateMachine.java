@@ -47,7 +47,7 @@ final class GroupStateMachine extends StateMachineAdapter {
 
     void notLeading();
 
-    void following(long term);
+    void following(long term, String leader);
 
     void members(List<String> addresses);
 
@@ -152,7 +152,7 @@ final class GroupStateMachine extends StateMachineAdapter {
 
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
-    events.following(context.getTerm());
+    events.following(context.getTerm(), context.getLeaderId().getEndpoint().toString());
   }
 
   @Override

@@ -57,6 +57,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private volatile List<String> members;
   private volatile List<String> others;
   private volatile long term;
+  private volatile String leader = "";
 
   /// The term that listeners know this replica to lead in, 0 if none. Of the listeners' thread.
   private long leadingTold;
@@ -123,6 +124,11 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return term;
   }
 
+  /// Address of the last leader that was known here, which may be this replica; empty if none.
+  String leader() {
+    return leader;
+  }
+
   List<String> members() {
     return members;
   }
@@ -185,8 +191,9 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   @Override
   public void leading(long newTerm) {
     term = newTerm;
+    leader = settings.self();
     members(voters()); // Raft tells of changes only; the lease must count the voters that there are
-    loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().unvouched(newTerm, others)));
+    loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().elected(newTerm, others)));
     LOG.info("group {}: leading in term {}", settings.group(), newTerm);
     tell(
         () -> {
@@ -215,7 +222,8 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   @Override
-  public void following(long newTerm) {
+  public void following(long newTerm, String address) {
+    leader = address;
     term = newTerm;
   }
 

@@ -206,11 +206,16 @@ public final class Access {
     throw new Failure(ErrorCode.RETRY, "group " + group + " is being opened here");
   }
 
-  /// The replica here of a group.
+  /// The replica here of a group. While its leader changes the call waits, to be served here or
+  /// sent to the right server at once.
   ///
   /// @throws Failure NOT_LEADER if another server leads it
   GroupReplica leader(int group) {
     GroupReplica replica = replica(group);
+    if (replica.succession().pending()) {
+      MayWait.here();
+      replica.succession().await();
+    }
     if (!replica.leading()) {
       throw new Failure(
           ErrorCode.NOT_LEADER,

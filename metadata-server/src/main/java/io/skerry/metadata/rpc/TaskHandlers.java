@@ -173,7 +173,9 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
             .setChunkBytes(Stretch.BYTES_MAX)
             .setCompression(namespace.policy().compression().number())
             .setInlineBytes(
-                access.place(namespace.name()).inlineRoom().fileBytesMax(view, namespace.policy()))
+                new Access.Place(namespace, order.replica())
+                    .inlineRoom()
+                    .fileBytesMax(view, namespace.policy()))
             .build();
     return TakeTaskReply.newBuilder()
         .setWaiting(true)

@@ -160,7 +160,7 @@ final class GroupStateMachineTest {
     public void notLeading() {}
 
     @Override
-    public void following(long term) {}
+    public void following(long term, String leader) {}
 
     @Override
     public void members(List<String> addresses) {}

@@ -37,7 +37,7 @@ final class VoterChangeTest {
 
   @BeforeEach
   void startTwo() throws Exception {
-    TestPki pki = new TestPki(CLUSTER);
+    TestPki pki = TestPki.shared(CLUSTER);
     for (int i = 0; i < 4; i++) {
       addresses.add("127.0.0.1:" + TestPorts.next());
       identities.add(pki.identity(Role.METADATA, "m" + (i + 1)));
@@ -156,7 +156,7 @@ final class VoterChangeTest {
           .until(
               () -> {
                 if (replica(founder).leading()) {
-                  replica(founder).handOver(addresses.get(2));
+                  var _ = replica(founder).succession().handOver(addresses.get(2));
                 }
                 return !replica(founder).leading();
               });
@@ -248,7 +248,7 @@ final class VoterChangeTest {
         .until(
             () -> {
               if (replica(leader).leading()) {
-                replica(leader).handOver(addresses.get(2));
+                var _ = replica(leader).succession().handOver(addresses.get(2));
               }
               return replica(2).leading();
             });

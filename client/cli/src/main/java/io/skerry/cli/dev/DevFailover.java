@@ -9,6 +9,8 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,6 +119,13 @@ public final class DevFailover implements Callable<Integer> {
         .allMatch(node -> node.lastSeenAgo().toSeconds() < 1);
   }
 
+  /// A server opens its status port last.
+  private static boolean serves(ServerProcess server) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.node().statusPort())) {
+      return socket.isConnected();
+    }
+  }
+
   private Outage kill(LocalCluster cluster, FailoverLoad load) throws IOException {
     ServerProcess leader = cluster.selected("leader:" + GROUP).getFirst();
     load.reads().forgetPauses();
@@ -139,6 +148,8 @@ public final class DevFailover implements Callable<Integer> {
             planned ? load.reads().longestPauseMillis() : load.reads().millisSince(killed),
             planned ? load.changes().longestPauseMillis() : load.changes().millisSince(killed));
     cluster.locked(() -> leader.start(shell));
+    new Deadline(RECOVERY, "the start of " + leader.node().name())
+        .await(() -> serves(leader), leader::checkAlive);
     if (!json) {
       shell
           .terminal()

@@ -60,15 +60,14 @@ final class FailoverLoad implements AutoCloseable {
     }
   }
 
-  /// One call; the number is different for each.
+  /// One call.
   private interface Call {
-    void run(long number) throws SkerryException;
+    void run() throws SkerryException;
   }
 
   private final Kind reads = new Kind();
   private final Kind changes = new Kind();
   private final AtomicLong errors = new AtomicLong();
-  private final AtomicLong numbers = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean ended;
 
@@ -76,16 +75,21 @@ final class FailoverLoad implements AutoCloseable {
   FailoverLoad(FileSystem files, String folder, int threadCount) {
     for (int i = 0; i < threadCount; i++) {
       boolean reader = i % 2 == 0;
-      Call call =
-          reader
-              ? number -> files.stat(folder)
-              : number -> {
-                files.makeDirectory(folder + "/" + number, 0755);
-                files.removeDirectory(folder + "/" + number);
-              };
+      Call call = reader ? () -> files.stat(folder) : makeOrRemove(files, folder + "/" + i);
       Kind kind = reader ? reads : changes;
       threads.add(Thread.ofPlatform().daemon().name("load-" + i).start(() -> loop(kind, call)));
     }
+  }
+
+  private static Call makeOrRemove(FileSystem files, String path) {
+    AtomicLong calls = new AtomicLong();
+    return () -> {
+      if (calls.getAndIncrement() % 2 == 0) {
+        files.makeDirectory(path, 0755);
+      } else {
+        files.removeDirectory(path);
+      }
+    };
   }
 
   Kind reads() {
@@ -105,7 +109,7 @@ final class FailoverLoad implements AutoCloseable {
     while (!ended) {
       long begun = System.nanoTime();
       try {
-        call.run(numbers.incrementAndGet());
+        call.run();
         kind.count(begun);
       } catch (SkerryException e) {
         errors.incrementAndGet();

@@ -69,6 +69,7 @@ public final class MetadataRouter {
       String server = search.next();
       Verdict verdict;
       boolean unexamined;
+      long begun = System.nanoTime();
       try {
         R reply = attempt(server, call, ATTEMPT_MILLIS << search.silences(server));
         remember(call.scope(), server);
@@ -99,7 +100,7 @@ public final class MetadataRouter {
         redirects++;
       } else {
         redirects = 0;
-        pause.take(call.deadline());
+        pause.take(call.deadline(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
       }
     }
   }

@@ -13,11 +13,16 @@ public final class Pause {
 
   /// Waits before the next attempt, not beyond the deadline. An interrupt ends it and stays set.
   public void take(Deadline deadline) {
+    take(deadline, 0);
+  }
+
+  /// The same, less the time that the last attempt has waited at its server.
+  void take(Deadline deadline, long waitedMillis) {
     long millis = ThreadLocalRandom.current().nextLong(ceilingMillis / 2, ceilingMillis + 1);
     ceilingMillis = Math.min(LAST_MILLIS, ceilingMillis * 2);
     long allowed = Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     try {
-      Thread.sleep(Math.min(millis, allowed));
+      Thread.sleep(Math.min(Math.max(0, millis - waitedMillis), allowed));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -17,14 +17,29 @@ public final class LeaseBook {
   private final Map<String, Moment> acknowledged = new HashMap<>();
   private Moment heard;
 
+  /// When a leader was last known here to be at work: another one, or this one.
+  private Moment led;
+
+  /// No leader has begun or renewed a delegation since, as far as this one has to know.
+  private Moment vouched;
+
+  /// Until then this replica vouches for nothing.
+  private Moment resigned;
+
   /// The newest term in which this replica has led, followed or voted.
   private long term;
+
+  /// The newest term that this replica has won.
+  private long elected;
 
   /// The newest term whose leader, this replica, has asked another one to take over.
   private long handedOver;
 
   /// The newest term whose leader has asked this replica to take over.
   private long invited;
+
+  /// For how long no delegation had been renewed then.
+  private Duration unvouchedWhenInvited = Duration.ZERO;
 
   /// The newest index that anybody else may know to be committed through this replica.
   private long published;
@@ -40,6 +55,9 @@ public final class LeaseBook {
     this.clock = clock;
     this.started = bound;
     this.heard = bound;
+    this.led = bound;
+    this.vouched = clock.get();
+    this.resigned = bound;
   }
 
   /// The book of a replica that has never voted for a leader nor followed one, so that it is bound
@@ -62,6 +80,7 @@ public final class LeaseBook {
   public synchronized void acknowledged(String peer, long inTerm, Moment sent) {
     if (inTerm == term) {
       acknowledged.merge(peer, sent, (one, other) -> one.since(other) > 0 ? one : other);
+      led = sent.isAfter(led) ? sent : led;
     }
   }
 
@@ -70,10 +89,25 @@ public final class LeaseBook {
     published = Math.max(published, committed);
   }
 
+  /// As leader that wants to hand over: vouches for nothing from now on, until that has had its
+  /// time.
+  ///
+  /// @param delegation how long one lasts
+  /// @return how long the last one may still last
+  public synchronized Duration resign(Duration delegation) {
+    Moment now = clock.get();
+    long left = Math.max(0, delegation.toNanos() - now.since(vouched));
+    resigned = now.before(-left - rules.electionNanos());
+    return Duration.ofNanos(left);
+  }
+
   /// As leader: another replica is about to be asked to take over. From now on it may win without
   /// waiting, for as long as this term lasts.
-  public synchronized void handingOver(long inTerm) {
+  ///
+  /// @return for how long no leader has vouched
+  public synchronized Duration handingOver(long inTerm) {
     handedOver = Math.max(handedOver, inTerm);
+    return inTerm == elected ? Duration.ofNanos(clock.get().since(vouched)) : Duration.ZERO;
   }
 
   /// As follower: a message of a leader has come.
@@ -81,12 +115,28 @@ public final class LeaseBook {
     enter(inTerm);
     if (inTerm == term) {
       heard = clock.get();
+      led = heard;
     }
   }
 
   /// As follower: the leader of this term asks to be replaced by this replica.
-  public synchronized void invited(long inTerm) {
-    invited = Math.max(invited, inTerm);
+  ///
+  /// @param unvouched what [#handingOver] has said there
+  public synchronized void invited(long inTerm, Duration unvouched) {
+    if (inTerm >= invited) {
+      invited = inTerm;
+      unvouchedWhenInvited = unvouched;
+    }
+  }
+
+  /// Raft has begun here: silence counts from now.
+  public synchronized void listening() {
+    led = clock.get();
+  }
+
+  /// For how long no leader has been heard of, and none has been answered here.
+  public synchronized Duration silence() {
+    return Duration.ofNanos(clock.get().since(led));
   }
 
   /// Whether a candidature for this term follows the wish of the leader before it.
@@ -145,21 +195,27 @@ public final class LeaseBook {
   /// As leader: whether it may begin or renew a delegation now. If so it is bound as the voters are
   /// that its lease rests on, for its own vote could end that lease at once.
   public synchronized boolean vouches(long inTerm, Collection<String> others) {
-    if (!holds(inTerm, others)) {
+    if (!holds(inTerm, others) || resigned.isAfter(clock.get())) {
       return false;
     }
-    Moment oldest = clock.get().before(rules.leaseNanos());
+    vouched = clock.get();
+    Moment oldest = vouched.before(rules.leaseNanos());
     heard = oldest.isAfter(heard) ? oldest : heard;
     return true;
   }
 
   /// As winner of this term: for how long, at least, no earlier leader has vouched (ADR 0083). Of
-  /// the voters who have elected this replica one is of the majority that its lease rested on.
+  /// the voters who have elected this replica one is of the majority that its lease rested on. Who
+  /// was invited has been told (ADR 0085).
   ///
   /// @param others the other voters
-  public synchronized Duration unvouched(long inTerm, Collection<String> others) {
-    boolean waited = !others.isEmpty() && !byInvitation(inTerm);
-    return waited ? Duration.ofNanos(rules.gapNanos()) : Duration.ZERO;
+  public synchronized Duration elected(long inTerm, Collection<String> others) {
+    if (inTerm > elected) { // else it goes on, since nobody has taken over
+      long waited = others.isEmpty() ? 0 : rules.gapNanos();
+      elected = inTerm;
+      vouched = clock.get().before(byInvitation(inTerm) ? unvouchedWhenInvited.toNanos() : waited);
+    }
+    return Duration.ofNanos(clock.get().since(vouched));
   }
 
   /// A read that shows less than this may go back behind what another replica has shown.

@@ -144,10 +144,11 @@ final class GroupRpcClient implements RpcClient {
       return;
     }
     RaftMethod sent = request instanceof RequestVoteRequest vote ? candidature(vote) : method;
-    if (request instanceof TimeoutNowRequest handOver) {
-      lease().handingOver(handOver.getTerm());
-    }
-    unary(endpoint, new Outgoing(sent, (Message) request), callback, timeoutMillis);
+    Message message =
+        request instanceof TimeoutNowRequest handOver
+            ? Invitation.telling(handOver, lease().handingOver(handOver.getTerm()))
+            : (Message) request;
+    unary(endpoint, new Outgoing(sent, message), callback, timeoutMillis);
   }
 
   private record Outgoing(RaftMethod method, Message request) {}

@@ -129,7 +129,8 @@ final class RaftService implements AutoCloseable {
     switch (request) {
       case AppendEntriesRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
       case InstallSnapshotRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
-      case TimeoutNowRequest it -> book(it.getGroupId(), book -> book.invited(it.getTerm()));
+      case TimeoutNowRequest it ->
+          book(it.getGroupId(), book -> book.invited(it.getTerm(), Invitation.unvouched(it)));
       case RequestVoteRequest it -> {
         boolean invited = method == RaftMethod.REQUEST_INVITED_VOTE;
         LeaseBook book = leases.get(it.getGroupId());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -183,7 +184,7 @@ final class P2LeaseTest {
   void anInvitationIsForTheNextTermOnly() {
     LeaseBook book = running();
     assertFalse(book.byInvitation(1));
-    book.invited(TERM);
+    book.invited(TERM, Duration.ZERO);
     assertFalse(book.byInvitation(TERM));
     assertTrue(book.byInvitation(TERM + 1));
     assertFalse(book.byInvitation(TERM + 2));
@@ -265,7 +266,7 @@ final class P2LeaseTest {
   void nobodyWinsSoonerAfterALeaderHasVouchedThanTheWinnerBelieves() {
     Candidature next = new Candidature(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
     LeaseBook winner = running();
-    long believed = winner.unvouched(TERM + 1, OTHERS).toMillis();
+    long believed = winner.elected(TERM + 1, OTHERS).toMillis();
     assertEquals(360, believed);
     for (long age = 0; age < 2 * ELECTION_MILLIS; age += 7) {
       LeaseBook follower = running();
@@ -287,10 +288,39 @@ final class P2LeaseTest {
   @Test
   void whoWasInvitedOrIsAloneHasNotWaited() {
     LeaseBook book = running();
-    book.invited(TERM);
+    book.invited(TERM, Duration.ZERO);
 
-    assertTrue(book.unvouched(TERM + 1, OTHERS).isZero());
-    assertFalse(book.unvouched(TERM + 2, OTHERS).isZero());
-    assertTrue(book.unvouched(TERM + 2, List.of()).isZero());
+    assertTrue(book.elected(TERM + 1, OTHERS).isZero());
+    assertFalse(book.elected(TERM + 2, OTHERS).isZero());
+    assertTrue(book.elected(TERM + 3, List.of()).isZero());
+  }
+
+  @Test
+  void whoWasInvitedKnowsSinceWhenNobodyHasVouched() {
+    Duration delegation = Duration.ofMillis(600);
+    LeaseBook leader = leading();
+    assertEquals(360, leader.elected(TERM, OTHERS).toMillis());
+    assertEquals(240, leader.resign(delegation).toMillis(), "those of the leader before");
+    clocks.pass(240 + ELECTION_MILLIS);
+    exchange(leader, "b:1");
+    assertTrue(leader.vouches(TERM, OTHERS), "nobody has taken over");
+
+    clocks.pass(100);
+    assertEquals(500, leader.resign(delegation).toMillis());
+    assertTrue(leader.holds(TERM, OTHERS), "it reads as ever");
+    assertFalse(leader.vouches(TERM, OTHERS));
+    clocks.pass(200);
+    LeaseBook successor =
+        LeaseBook.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+    successor.invited(TERM, leader.handingOver(TERM));
+    successor.invited(TERM - 1, Duration.ofHours(1)); // comes late
+    assertEquals(300, successor.elected(TERM + 1, OTHERS).toMillis());
+    assertEquals(300, leader.elected(TERM, OTHERS).toMillis(), "if it has to go on itself");
+  }
+
+  @Test
+  void whoHandsOverBeforeHeHasBegunToLeadPromisesNothing() {
+    LeaseBook book = leading();
+    assertTrue(book.handingOver(TERM).isZero());
   }
 }
