@@ -28,6 +28,12 @@ public record Caller(
     return scope.isEmpty() ? principal : principal + " (" + scope + ')';
   }
 
+  /// The principal in what [#sessionOwner] has given.
+  public static String principalOf(String sessionOwner) {
+    int scope = sessionOwner.indexOf(" (");
+    return scope < 0 ? sessionOwner : sessionOwner.substring(0, scope);
+  }
+
   /// Whether he may use a session.
   public boolean owns(Session session) {
     return session.principal().equals(sessionOwner());

@@ -1,5 +1,8 @@
 package io.skerry.metadata.membership;
 
+import static java.util.stream.Collectors.toConcurrentMap;
+
+import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
@@ -23,9 +26,15 @@ public final class SessionLeases {
 
   private static final int PAUSE_LEASES_MAX = 5;
 
+  /// Of one principal in one group: five times what the design plans for all.
+  static final int SESSIONS_MAX = 50_000;
+
   private final Duration lease;
   private final LongSupplier nanoClock;
   private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
+
+  /// Sessions of each principal when the rows were last read, and those asked for since.
+  private volatile Map<String, Integer> opened = new ConcurrentHashMap<>();
 
   /// The term that the times are of. Answers of an earlier one may still come when it is over.
   private long term = -1;
@@ -77,6 +86,11 @@ public final class SessionLeases {
   /// Whether nobody would wait for the end of a session. One without a name is over already.
   public static boolean mayRest(Session session) {
     return session.locks() == 0 && !session.principal().isEmpty();
+  }
+
+  /// Counts a session that is about to be opened; false if its owner has too many.
+  public boolean admit(String principal) {
+    return opened.merge(principal, 1, Integer::sum) <= SESSIONS_MAX;
   }
 
   /// The session's client has been heard of.
@@ -147,6 +161,10 @@ public final class SessionLeases {
     nextLookNanos =
         now + Math.min(PAUSE_NANOS * sessions.size(), PAUSE_LEASES_MAX * lease.toNanos());
     sessions.forEach(session -> seen(session, now));
+    opened =
+        sessions.stream()
+            .collect(
+                toConcurrentMap(it -> Caller.principalOf(it.principal()), it -> 1, Integer::sum));
   }
 
   private void seen(Session session, long now) {

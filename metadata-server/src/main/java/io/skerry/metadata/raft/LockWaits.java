@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// Nothing is granted here: who waits is told when the lock may be free, first come first served,
 /// and takes it by a command like everybody. Knows no time: who asks ends his wait.
 public final class LockWaits {
-  static final int WAITS_MAX = 10_000;
+  public static final int WAITS_MAX = 10_000;
 
   /// A circle of more owners is not looked for.
   static final int OWNERS_MAX = 64;

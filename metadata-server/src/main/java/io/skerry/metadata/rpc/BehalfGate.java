@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.security.Behalf;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -34,10 +33,7 @@ public final class BehalfGate implements ServerInterceptor {
     Optional<Behalf> claim = Behalf.parse(header);
     if (claim.isEmpty() || !ON_FILES.contains(call.getMethodDescriptor().getServiceName())) {
       String why = claim.isEmpty() ? "no user of a machine" : "only calls on files are for others";
-      StatusRuntimeException refusal = ErrorTrailer.exception(ErrorCode.INVALID_ARGUMENT, why);
-      @Nullable Metadata trailers = refusal.getTrailers();
-      call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-      return new ServerCall.Listener<>() {};
+      return ErrorTrailer.refuse(call, ErrorCode.INVALID_ARGUMENT, why);
     }
     Context context = Context.current().withValue(Behalf.CLAIM, claim.get());
     return Contexts.interceptCall(context, call, headers, next);

@@ -36,19 +36,23 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
   private final ServerCall<CallBatch, AnswerBatch> stream;
   private final CallLines lines;
   private final Queue<CallAnswer> answers = new ConcurrentLinkedQueue<>();
-  private final Queue<Call> waiting = new ConcurrentLinkedQueue<>();
+  private final Queue<Arrived> waiting = new ConcurrentLinkedQueue<>();
 
   /// Of the answers that are not sent.
   private final AtomicLong heldBytes = new AtomicLong();
 
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicBoolean paused = new AtomicBoolean();
+  private final Runnable sent = MessageMemory.countReplies();
   private volatile boolean gone;
 
   /// No more calls come.
   private volatile boolean complete;
 
   private boolean closed;
+
+  /// @param answered to be run once, when it is
+  record Arrived(Call call, Runnable answered) {}
 
   CallLine(ServerCall<CallBatch, AnswerBatch> stream, CallLines lines) {
     this.stream = stream;
@@ -71,7 +75,16 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
               ErrorCode.BUSY, "more than " + CALLS_MAX + " calls of a stream are unanswered"));
       return;
     }
-    waiting.addAll(batch.getCallsList());
+    Runnable giveBack = MessageMemory.keep();
+    AtomicInteger left = new AtomicInteger(batch.getCallsCount() + 1);
+    Runnable answered =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            giveBack.run();
+          }
+        };
+    batch.getCallsList().forEach(call -> waiting.add(new Arrived(call, answered)));
+    answered.run(); // there may be none
     beginLater();
     paused.set(true);
     more();
@@ -87,6 +100,7 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
 
   @Override
   public void onReady() {
+    sent.run();
     if (!waiting.isEmpty()) {
       beginLater();
     }
@@ -105,7 +119,7 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
     Cork.hold(
         () -> {
           while (stream.isReady() || gone) {
-            Call next = waiting.poll();
+            Arrived next = waiting.poll();
             if (next == null) {
               return;
             }
@@ -115,11 +129,13 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
     Cork.release();
   }
 
-  private void begin(Call call) {
+  private void begin(Arrived arrived) {
+    Call call = arrived.call();
     Optional<CallLines.Method<?, ?>> method = lines.method(call.getMethod());
     if (method.isPresent()) {
-      LineCall.run(this, call, method.get());
+      LineCall.run(this, arrived, method.get());
     } else {
+      arrived.answered().run();
       answer(
           CallAnswer.newBuilder()
               .setNumber(call.getNumber())
@@ -165,6 +181,9 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
       return;
     }
     stream.sendMessage(batch);
+    if (stream.isReady()) {
+      sent.run();
+    }
   }
 
   /// Ends the stream when the last call is answered and no more come.
@@ -192,5 +211,18 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
   @Override
   public void onCancel() {
     gone = true;
+    drop();
+  }
+
+  @Override
+  public void onComplete() {
+    drop();
+  }
+
+  /// What has not begun when the stream ends never does.
+  private void drop() {
+    for (Arrived next = waiting.poll(); next != null; next = waiting.poll()) {
+      next.answered().run();
+    }
   }
 }

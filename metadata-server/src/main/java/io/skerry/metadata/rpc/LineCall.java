@@ -34,19 +34,22 @@ final class LineCall<Q, R> extends ServerCall<Q, R> {
 
   private final CallLine line;
   private final long number;
+  private final Runnable answered;
   private final MethodDescriptor<Q, R> method;
   private final AtomicBoolean closed = new AtomicBoolean();
   private ByteString reply = ByteString.EMPTY;
 
-  private LineCall(CallLine line, long number, MethodDescriptor<Q, R> method) {
+  private LineCall(CallLine line, CallLine.Arrived arrived, MethodDescriptor<Q, R> method) {
     this.line = line;
-    this.number = number;
+    this.number = arrived.call().getNumber();
+    this.answered = arrived.answered();
     this.method = method;
   }
 
   /// Begins a call; it is answered now or later.
-  static <Q, R> void run(CallLine line, Call call, CallLines.Method<Q, R> method) {
-    LineCall<Q, R> running = new LineCall<>(line, call.getNumber(), method.descriptor());
+  static <Q, R> void run(CallLine line, CallLine.Arrived arrived, CallLines.Method<Q, R> method) {
+    Call call = arrived.call();
+    LineCall<Q, R> running = new LineCall<>(line, arrived, method.descriptor());
     Q request;
     try {
       request = running.parse(call.getRequest());
@@ -106,6 +109,7 @@ final class LineCall<Q, R> extends ServerCall<Q, R> {
       Optional.ofNullable(status.getDescription()).ifPresent(answer::setDescription);
       ErrorTrailer.detail(trailers).ifPresent(answer::setError);
     }
+    answered.run();
     line.answer(answer.build());
   }
 

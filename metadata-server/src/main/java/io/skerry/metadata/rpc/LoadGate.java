@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.skerry.metadata.raft.LockWaits;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
@@ -20,8 +20,8 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +29,19 @@ import org.jspecify.annotations.Nullable;
 /// is beyond is refused with BUSY before it costs anything. Stands behind the gate that finds out
 /// who calls.
 public final class LoadGate implements ServerInterceptor {
-  /// Open for as long as a client likes, or waits for a lock or for events; counted apart.
-  private static final Set<String> LONG =
-      Set.of(
-          SessionServiceGrpc.getDelegateMethod().getFullMethodName(),
-          CallServiceGrpc.getCallsMethod().getFullMethodName(),
-          LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),
-          FeedServiceGrpc.getFollowMethod().getFullMethodName());
-
   private static final int STREAMS_MAX = 20_000;
 
   private final Places calls;
   private final Places streams = new Places(STREAMS_MAX);
+
+  /// What is open for as long as a client likes, or waits for a lock or for events.
+  private final Map<String, Places> apart =
+      Map.of(
+          SessionServiceGrpc.getDelegateMethod().getFullMethodName(), streams,
+          CallServiceGrpc.getCallsMethod().getFullMethodName(), streams,
+          FeedServiceGrpc.getFollowMethod().getFullMethodName(), streams,
+          LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),
+              new Places(LockWaits.WAITS_MAX));
 
   public LoadGate(int callsMax) {
     this.calls = new Places(callsMax);
@@ -48,7 +49,7 @@ public final class LoadGate implements ServerInterceptor {
 
   /// Calls that are being answered.
   public int calls() {
-    return calls.taken();
+    return (int) calls.taken();
   }
 
   @Override
@@ -57,17 +58,13 @@ public final class LoadGate implements ServerInterceptor {
     if (RoleGate.RAFT_SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(call, headers);
     }
-    boolean stream = LONG.contains(call.getMethodDescriptor().getFullMethodName());
-    Places places = stream ? streams : calls;
+    Places places = apart.getOrDefault(call.getMethodDescriptor().getFullMethodName(), calls);
     Optional<String> user = user(call);
-    if (!places.take(user)) {
-      StatusRuntimeException busy =
-          ErrorTrailer.exception(ErrorCode.BUSY, "this metadata server answers too many calls");
-      @Nullable Metadata trailers = busy.getTrailers();
-      call.close(busy.getStatus(), trailers == null ? new Metadata() : trailers);
-      return new ServerCall.Listener<>() {};
+    if (!places.take(user, 1)) {
+      return ErrorTrailer.refuse(
+          call, ErrorCode.BUSY, "this metadata server answers too many calls");
     }
-    Counted<A, B> counted = new Counted<>(call, () -> places.giveBack(user));
+    Counted<A, B> counted = new Counted<>(call, () -> places.giveBack(user, 1));
     return new Ending<>(next.startCall(counted, headers), counted::end);
   }
 

@@ -6,7 +6,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.raft.transport.FormatHeader;
 import io.skerry.proto.security.PeerIdentity;
@@ -41,10 +40,7 @@ public final class PeerGate implements ServerInterceptor {
     if (why.isEmpty()) {
       return next.startCall(call, headers);
     }
-    StatusRuntimeException refusal = ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, why.get());
-    Metadata trailers = refusal.getTrailers();
-    call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-    return new ServerCall.Listener<>() {};
+    return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, why.get());
   }
 
   private static Optional<String> objection(Peers known, int supported) {

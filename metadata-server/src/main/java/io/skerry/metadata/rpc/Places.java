@@ -4,38 +4,39 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// A number of places for calls. No user can take all of them, nor all users together: a call keeps
-/// its place for as long as its caller likes to send nothing.
+/// A number of places, for calls or for bytes. No user can take all of them, nor all users
+/// together: a call keeps its places for as long as its caller likes to send or read nothing.
 final class Places {
-  private final int max;
-  private final Map<String, Integer> byUser = new HashMap<>();
-  private int taken;
+  private final long max;
+  private final Map<String, Long> byUser = new HashMap<>();
+  private long taken;
 
-  Places(int max) {
+  Places(long max) {
     this.max = max;
   }
 
   /// @param user empty for servers and administrators
-  /// @return whether there was one
-  synchronized boolean take(Optional<String> user) {
+  /// @return whether there were so many
+  synchronized boolean take(Optional<String> user, long count) {
     boolean room =
         user.isEmpty()
-            ? taken < max
-            : taken < max - max / 8 && byUser.getOrDefault(user.get(), 0) < max - max / 4;
+            ? taken + count <= max
+            : taken + count <= max - max / 8
+                && byUser.getOrDefault(user.get(), 0L) + count <= max - max / 4;
     if (room) {
-      taken++;
-      user.ifPresent(name -> byUser.merge(name, 1, Integer::sum));
+      taken += count;
+      user.ifPresent(name -> byUser.merge(name, count, Long::sum));
     }
     return room;
   }
 
-  synchronized void giveBack(Optional<String> user) {
-    taken--;
+  synchronized void giveBack(Optional<String> user, long count) {
+    taken -= count;
     user.ifPresent(
-        name -> byUser.compute(name, (same, has) -> has == null || has == 1 ? null : has - 1));
+        name -> byUser.computeIfPresent(name, (same, has) -> has == count ? null : has - count));
   }
 
-  synchronized int taken() {
+  synchronized long taken() {
     return taken;
   }
 }

@@ -58,6 +58,11 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
         () -> {
           GroupReplica replica = replica(request);
           Caller caller = access.caller();
+          MayWait.here();
+          if (!mutations.leases(replica).admit(caller.principal())) {
+            throw new Failure(
+                ErrorCode.BUSY, "this user has too many sessions; close some clients");
+          }
           GroupCalls.Applied applied =
               mutations.submitFree(
                   replica,

@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.metadata.rpc.MessageMemory;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -74,6 +75,7 @@ final class Ports {
     NettyServerBuilder builder =
         builder(listen, context(tls))
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .addStreamTracerFactory(new MessageMemory(Runtime.getRuntime().maxMemory()))
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)

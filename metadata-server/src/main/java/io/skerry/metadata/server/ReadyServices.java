@@ -1,14 +1,9 @@
 package io.skerry.metadata.server;
 
-import static java.util.Objects.requireNonNullElseGet;
-
 import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.security.UnreadableRequests;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -91,14 +86,9 @@ final class ReadyServices extends HandlerRegistry implements AutoCloseable {
             .build();
     return ServerMethodDefinition.create(
         descriptor,
-        (call, headers) -> {
-          StatusRuntimeException refusal =
-              ErrorTrailer.exception(
-                  ErrorCode.NOT_LEADER, "this metadata server is starting or stopping");
-          call.close(
-              refusal.getStatus(), requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
-          return new ServerCall.Listener<>() {};
-        });
+        (call, headers) ->
+            ErrorTrailer.refuse(
+                call, ErrorCode.NOT_LEADER, "this metadata server is starting or stopping"));
   }
 
   @Override

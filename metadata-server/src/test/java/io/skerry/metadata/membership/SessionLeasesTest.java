@@ -69,4 +69,16 @@ final class SessionLeasesTest {
     assertFalse(expiredAfter(20));
     assertTrue(expiredAfter(1));
   }
+
+  @Test
+  void aUserHasOnlySoManyWhateverHisTokensMayDo() {
+    commit(new Session(2, "user/alice (read)", 0, 0));
+    for (int i = 1; i < SessionLeases.SESSIONS_MAX; i++) {
+      assertTrue(leases.admit("user/alice"));
+    }
+    assertFalse(leases.admit("user/alice"));
+    assertTrue(leases.admit("user/bob"));
+    assertFalse(expiredAfter(1));
+    assertTrue(leases.admit("user/alice"), "those that are not there count no more");
+  }
 }

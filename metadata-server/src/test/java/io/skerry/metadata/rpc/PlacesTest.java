@@ -10,7 +10,7 @@ class PlacesTest {
   private final Places places = new Places(80);
 
   private long all(Optional<String> user) {
-    return IntStream.range(0, 100).filter(i -> places.take(user)).count();
+    return IntStream.range(0, 100).filter(i -> places.take(user, 1)).count();
   }
 
   @Test
@@ -19,7 +19,7 @@ class PlacesTest {
     assertEquals(10, all(Optional.of("bob")));
     assertEquals(10, all(Optional.empty()));
 
-    IntStream.range(0, 60).forEach(i -> places.giveBack(Optional.of("alice")));
+    IntStream.range(0, 60).forEach(i -> places.giveBack(Optional.of("alice"), 1));
 
     assertEquals(20, places.taken());
     assertEquals(50, all(Optional.of("alice")));

@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
@@ -61,17 +60,18 @@ public final class RoleGate implements ServerInterceptor {
     Optional<PeerCertificate> certificate = PeerCertificate.of(call.getAttributes());
     Optional<PeerIdentity> identity = certificate.flatMap(PeerCertificate::identity);
     if (identity.isEmpty() || !identity.get().cluster().equals(cluster)) {
-      return refuse(call, ErrorCode.UNAUTHENTICATED, "no certificate of cluster " + cluster);
+      return ErrorTrailer.refuse(
+          call, ErrorCode.UNAUTHENTICATED, "no certificate of cluster " + cluster);
     }
     PeerIdentity caller = identity.get();
     if (!caller.role().server() && certificate.get().until().isBefore(Instant.now())) {
       // A connection may outlive the certificate that it was opened with.
-      return refuse(
+      return ErrorTrailer.refuse(
           call, ErrorCode.UNAUTHENTICATED, "the certificate of " + caller.name() + " has expired");
     }
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
     if (!ROLES.getOrDefault(service, Set.of()).contains(caller.role())) {
-      return refuse(
+      return ErrorTrailer.refuse(
           call,
           ErrorCode.ROLE_REFUSED,
           "role "
@@ -84,13 +84,5 @@ public final class RoleGate implements ServerInterceptor {
             .withValue(PeerIdentity.CALLER, caller)
             .withValue(PeerCertificate.SHOWN, certificate.get());
     return Contexts.interceptCall(context, call, headers, next);
-  }
-
-  private static <A, B> ServerCall.Listener<A> refuse(
-      ServerCall<A, B> call, ErrorCode code, String message) {
-    StatusRuntimeException failure = ErrorTrailer.exception(code, message);
-    Metadata trailers = failure.getTrailers();
-    call.close(failure.getStatus(), trailers == null ? new Metadata() : trailers);
-    return new ServerCall.Listener<>() {};
   }
 }

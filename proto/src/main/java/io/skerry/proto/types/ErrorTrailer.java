@@ -1,6 +1,7 @@
 package io.skerry.proto.types;
 
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
@@ -38,6 +39,15 @@ public final class ErrorTrailer {
     return exception(
         Status.fromCode(code.status()).withDescription(shortened(message, DESCRIPTION_MAX)),
         rest.setCode(code.number()).setMessage(shortened(message, MESSAGE_MAX)).build());
+  }
+
+  /// Ends a call before its handler has seen it, as a gate does.
+  public static <Q> ServerCall.Listener<Q> refuse(
+      ServerCall<Q, ?> call, ErrorCode code, String message) {
+    StatusRuntimeException failure = exception(code, message);
+    @Nullable Metadata trailers = failure.getTrailers();
+    call.close(failure.getStatus(), trailers == null ? new Metadata() : trailers);
+    return new ServerCall.Listener<>() {};
   }
 
   /// A refusal that says nothing about earlier attempts of the same request.

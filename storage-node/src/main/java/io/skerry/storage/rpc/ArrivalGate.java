@@ -5,7 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -34,11 +33,8 @@ public final class ArrivalGate implements ServerInterceptor {
     }
     Semaphore places = users.computeIfAbsent(caller.name(), name -> new Semaphore(callsMax));
     if (!places.tryAcquire()) {
-      StatusRuntimeException busy =
-          ErrorTrailer.exception(ErrorCode.BUSY, "too many requests of this user are on their way");
-      Metadata trailers = busy.getTrailers();
-      call.close(busy.getStatus(), trailers == null ? new Metadata() : trailers);
-      return new ServerCall.Listener<>() {};
+      return ErrorTrailer.refuse(
+          call, ErrorCode.BUSY, "too many requests of this user are on their way");
     }
     boolean single = call.getMethodDescriptor().getType().clientSendsOneMessage();
     return new Arriving<>(next.startCall(call, headers), places, single);

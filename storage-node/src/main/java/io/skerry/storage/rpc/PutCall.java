@@ -52,6 +52,7 @@ final class PutCall {
               calls
                   .puts()
                   .enter(
+                      permitted.capability().principal(),
                       () -> {
                         if (Thread.currentThread() == worker) {
                           store(permitted, request);

@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
@@ -28,6 +29,7 @@ final class ReadCall implements StallWatch.Stream {
 
   private final ChunkCalls calls;
   private final PeerIdentity caller;
+  private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Range> range = Optional.empty();
@@ -61,6 +63,7 @@ final class ReadCall implements StallWatch.Stream {
           calls
               .reads()
               .enter(
+                  permitted.capability().principal(),
                   () -> {
                     if (Thread.currentThread() == worker) {
                       proceed.run();
@@ -119,6 +122,7 @@ final class ReadCall implements StallWatch.Stream {
       while (frames.isReady() && !closed) {
         waitingSince = NOT_WAITING;
         calls.serving(); // a long read ends when the node may no longer serve
+        RevocationGate.require(calls.membership(), shown);
         SealedRun run = calls.store().read(left.chunk, left.next, left.frameBlocks());
         int bytes = run.payload().remaining();
         frames.onNext(left.frame(run));

@@ -4,14 +4,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.storage.chunk.Membership;
+import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.MembershipView;
-import java.util.Optional;
 
 /// Refuses whose certificate the cluster has revoked, as of the last heartbeat: capabilities that
 /// were given before live longer than a removed right may. Behind the role gate. A node that is no
@@ -26,23 +24,22 @@ public final class RevocationGate implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    Optional<PeerCertificate> shown = Optional.ofNullable(PeerCertificate.SHOWN.get());
-    Optional<Membership> now = membership.serving();
-    boolean revoked =
-        shown.isPresent()
-            && now.filter(member -> member.revocations().refuse(shown.get())).isPresent();
-    if (!revoked) {
-      return next.startCall(call, headers);
+    try {
+      require(membership, PeerCertificate.SHOWN.get());
+    } catch (ChunkRefusedException e) {
+      return ErrorTrailer.refuse(call, e.code(), String.valueOf(e.getMessage()));
     }
-    StatusRuntimeException refusal =
-        ErrorTrailer.exception(
-            ErrorCode.UNAUTHENTICATED, "the certificate of " + name(shown) + " was revoked");
-    Metadata trailers = refusal.getTrailers();
-    call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-    return new ServerCall.Listener<>() {};
+    return next.startCall(call, headers);
   }
 
-  private static String name(Optional<PeerCertificate> shown) {
-    return shown.flatMap(PeerCertificate::identity).map(PeerIdentity::name).orElse("the caller");
+  /// Also for streams that are under way, which last for as long as their other end likes.
+  ///
+  /// @throws ChunkRefusedException UNAUTHENTICATED
+  static void require(MembershipView membership, PeerCertificate shown) {
+    if (membership.serving().filter(member -> member.revocations().refuse(shown)).isPresent()) {
+      String name = shown.identity().map(PeerIdentity::name).orElse("the caller");
+      throw new ChunkRefusedException(
+          ErrorCode.UNAUTHENTICATED, "the certificate of " + name + " was revoked");
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
+import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallWatch.Stream {
   private final ChunkCalls calls;
   private final PeerIdentity caller;
+  private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final Sender sender;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Target> target = Optional.empty();
@@ -88,7 +90,12 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
             new ChunkAssembly(header.getBlockBytes()));
     target = Optional.of(opened);
     StreamLimit.Entry entry =
-        calls.writes().enter(() -> calls.workers().execute(() -> admitted(opened)), this::busy);
+        calls
+            .writes()
+            .enter(
+                permitted.capability().principal(),
+                () -> calls.workers().execute(() -> admitted(opened)),
+                this::busy);
     place = Optional.of(entry);
     if (closed) {
       entry.leave();
@@ -118,6 +125,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
 
   private void blocks(BlockRun message) {
     Target open = opened();
+    RevocationGate.require(calls.membership(), shown);
     // Many writes may have begun while there was room for one.
     calls.space().get().require();
     SealedRun run = ChunkMessages.run(message);

@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
+import io.skerry.proto.rpc.Revocation;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.Capability;
@@ -52,6 +53,7 @@ public final class MembershipDouble
   private final List<GroupHeartbeatRequest> reports = new CopyOnWriteArrayList<>();
   private final List<HeartbeatRequest> beats = new CopyOnWriteArrayList<>();
   private final Map<Integer, GroupHeartbeatReply> instructions = new ConcurrentHashMap<>();
+  private final List<Revocation> revoked = new CopyOnWriteArrayList<>();
   private volatile Optional<ErrorCode> refusal = Optional.empty();
   private volatile String leader = "";
   private volatile long incarnation = INCARNATION;
@@ -92,6 +94,11 @@ public final class MembershipDouble
 
   public void accept() {
     refusal = Optional.empty();
+  }
+
+  /// Of all certificates that a person has.
+  public void revoke(String name) {
+    revoked.add(Revocation.newBuilder().setName(name).setAtMillis(Long.MAX_VALUE).build());
   }
 
   public void lease(int millis) {
@@ -151,6 +158,7 @@ public final class MembershipDouble
                         ByteString.copyFrom(Macs.deriveNodeKey(SECRET, "capability", node)))
                     .setReceiptKey(ByteString.copyFrom(receiptKey(node))))
             .addGroups(GROUP)
+            .addAllRevoked(revoked)
             .build());
     answer.onCompleted();
   }

@@ -22,7 +22,11 @@ final class StreamLimitTest {
   }
 
   private StreamLimit.Entry enter(String name) {
-    return limit.enter(() -> admitted.add(name), () -> admitted.add(name + " refused"));
+    return enter(limit, "alice", name);
+  }
+
+  private StreamLimit.Entry enter(StreamLimit at, String user, String name) {
+    return at.enter(user, () -> admitted.add(name), () -> admitted.add(name + " refused"));
   }
 
   private void awaitAdmitted(String... names) {
@@ -59,5 +63,35 @@ final class StreamLimitTest {
     var _ = enter("d");
     awaitAdmitted("a", "b", "c");
     assertEquals(1, limit.waiting());
+  }
+
+  @Test
+  void whoHasAllPlacesKeepsNobodyOut() {
+    StreamLimit eight = new StreamLimit(8, 0, Duration.ofMinutes(1), timer);
+    for (int i = 0; i < 8; i++) {
+      var _ = enter(eight, "greedy", "greedy");
+    }
+    admitted.clear();
+    for (String user : List.of("greedy", "bob", "bob", "carol", "dave")) {
+      var _ = enter(eight, user, user);
+    }
+    assertEquals(
+        List.of("greedy refused", "bob", "bob refused", "carol", "dave refused"), admitted);
+  }
+
+  @Test
+  void whoHasLessWaitsLess() {
+    StreamLimit.Entry first = enter("alice 1");
+    var _ = enter("alice 2");
+    var _ = enter("alice 3");
+    StreamLimit.Entry spare = enter(limit, "bob", "bob");
+    StreamLimit.Entry carol = enter(limit, "carol", "carol");
+    awaitAdmitted("alice 1", "bob", "alice 3 refused");
+    spare.leave();
+    awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol");
+    carol.leave();
+    assertEquals(1, limit.waiting(), "the spare place is not for who has the others");
+    first.leave();
+    awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol", "alice 2");
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -15,14 +16,16 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
 import io.skerry.client.TokenLogin;
+import io.skerry.proto.rpc.Call;
+import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.EndSessionRequest;
 import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
-import io.skerry.proto.rpc.StatReply;
-import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.ErrorCode;
@@ -36,8 +39,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,6 +53,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class P5HandMadeClientTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int CONNECTIONS = 4;
+  private static final int LARGE_CALLS = 8;
   private static final int CALLS_OF_A_CONNECTION = 1_024;
 
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -85,6 +92,13 @@ class P5HandMadeClientTest {
     }
   }
 
+  private MutualTls newUser(String name) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createUser(name, 0, List.of());
+    }
+    return byToken(name, TokenScope.FULL);
+  }
+
   /// The address of who leads the group of /demo.
   private String leader() {
     int number = Integer.parseInt(cluster.awaitLeader(1).substring("m".length()));
@@ -93,16 +107,17 @@ class P5HandMadeClientTest {
 
   @Test
   void callsThatNeverSayWhatTheyWantLeavePlacesToOthers() throws IOException {
-    try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createUser("greedy", 0, List.of());
-    }
-    MutualTls greedy = byToken("greedy", TokenScope.FULL);
+    MutualTls greedy = newUser("greedy");
     String leader = leader();
     AtomicInteger refused = new AtomicInteger();
     for (int i = 0; i < CONNECTIONS; i++) {
       ManagedChannel channel = channel(greedy, leader);
       for (int call = 0; call < CALLS_OF_A_CONNECTION; call++) {
-        begin(channel, refused);
+        var _ =
+            begin(
+                channel,
+                NamespaceServiceGrpc.getStatMethod(),
+                end -> refused.addAndGet(code(end).equals(Optional.of(ErrorCode.BUSY)) ? 1 : 0));
       }
     }
 
@@ -114,23 +129,81 @@ class P5HandMadeClientTest {
   }
 
   /// Sends the headers of a call and nothing else; gRPC does that for streams only.
-  private static void begin(ManagedChannel channel, AtomicInteger refused) {
-    MethodDescriptor<StatRequest, StatReply> method =
-        NamespaceServiceGrpc.getStatMethod().toBuilder()
-            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-            .build();
-    channel
-        .newCall(method, CallOptions.DEFAULT)
-        .start(
-            new ClientCall.Listener<>() {
-              @Override
-              public void onClose(Status status, Metadata trailers) {
-                if (code(status.asRuntimeException(trailers)).equals(Optional.of(ErrorCode.BUSY))) {
-                  refused.incrementAndGet();
-                }
-              }
-            },
-            new Metadata());
+  private static <Q, R> ClientCall<Q, R> begin(
+      ManagedChannel channel, MethodDescriptor<Q, R> method, Consumer<StatusRuntimeException> end) {
+    ClientCall<Q, R> call =
+        channel.newCall(
+            method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(),
+            CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.accept(status.asRuntimeException(trailers));
+          }
+        },
+        new Metadata());
+    return call;
+  }
+
+  private static ListRequest padded(int mebibytes) {
+    return ListRequest.newBuilder().setAfter("x".repeat(mebibytes << 20)).build();
+  }
+
+  @Test
+  void largeRequestsThatNeverEndTakeOnlyTheirUsersShareOfMemory() throws IOException {
+    String leader = leader();
+    ManagedChannel channel = channel(newUser("bulky"), leader);
+    ListRequest large = padded(4);
+    AtomicReference<Status.Code> last = new AtomicReference<>();
+    Semaphore ended = new Semaphore(0);
+    for (int i = 0; i < LARGE_CALLS; i++) {
+      begin(
+              channel,
+              NamespaceServiceGrpc.getListMethod(),
+              end -> {
+                last.set(end.getStatus().getCode());
+                ended.release();
+              })
+          .sendMessage(large);
+      int sent = i;
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> ended.availablePermits() >= sent);
+    }
+    assertEquals(Status.Code.UNAVAILABLE, last.get(), "after which a client tries again");
+    assertAnswered(channel(cluster.config("alice", "a").tls(), leader), padded(1));
+  }
+
+  @Test
+  void whatIsAnsweredCountsNoMore() throws Exception {
+    ManagedChannel channel = channel(newUser("steady"), leader());
+    ListRequest large = padded(2);
+    var line = CallServiceGrpc.newBlockingV2Stub(channel).calls();
+    for (int i = 0; i < LARGE_CALLS; i++) {
+      assertAnswered(channel, large);
+      Call.Builder call =
+          Call.newBuilder()
+              .setNumber(i)
+              .setMethod(NamespaceServiceGrpc.getListMethod().getFullMethodName())
+              .setRequest(large.toByteString());
+      line.write(CallBatch.newBuilder().addCalls(call).build());
+      assertEquals(i, line.read(PATIENCE.toSeconds(), TimeUnit.SECONDS).getAnswers(0).getNumber());
+    }
+    assertEquals(Optional.empty(), refusal(channel, padded(6)), "too long to be looked at");
+  }
+
+  /// Whatever the answer is, it is the service's.
+  private static void assertAnswered(ManagedChannel channel, ListRequest nonsense) {
+    assertTrue(refusal(channel, nonsense).isPresent());
+  }
+
+  private static Optional<ErrorCode> refusal(ManagedChannel channel, ListRequest nonsense) {
+    var names =
+        NamespaceServiceGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return code(assertThrows(StatusRuntimeException.class, () -> names.list(nonsense)));
   }
 
   private static Optional<ErrorCode> code(StatusRuntimeException failure) {
