@@ -63,6 +63,13 @@ public final class PathWalk {
     return file;
   }
 
+  /// The way through the directory in which the last name of a target is missing; empty if it is
+  /// there.
+  public Optional<Inode> missingIn(FileTarget target) throws RejectedException {
+    Place place = place(target, ErrorCode.NOT_FOUND);
+    return place.entry().isPresent() ? Optional.empty() : Optional.of(place.directory());
+  }
+
   /// The directory and the last name of a target; nothing needs to be there. A link that is there
   /// is not followed.
   ///

@@ -109,6 +109,7 @@ final class Draft implements AutoCloseable {
 
   private void execute(Waiting next, Consumer<Waiting> blocked) {
     try {
+      flight.next(next.submission().foreseen());
       Optional<Outcome> outcome = batch.tryExecute(next.submission());
       if (outcome.isPresent()) {
         executed.add(new Executed(next, outcome.get()));

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.delegation.DelegationTable;
 import io.skerry.metadata.raft.delegation.ReadSet;
@@ -7,7 +8,9 @@ import io.skerry.metadata.raft.delegation.Subject;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -75,6 +78,31 @@ final class DelegatedReads {
               .map(place -> keeping.place(reply, place))
               .orElse(reply);
         });
+  }
+
+  /// The names beside one that is missing, if the caller may keep them.
+  Optional<Siblings> siblings(Asked asked, Lookup query) {
+    DelegationTable table = asked.replica().delegations();
+    long before = table.nanos();
+    return calls.read(
+        asked.replica(),
+        view -> {
+          ReadSet seen = new ReadSet(view);
+          return query
+              .siblings(seen)
+              .flatMap(
+                  found ->
+                      granted(table, asked, seen.subjectsOfSiblings(found.directory()), before)
+                          .map(granted -> message(found, granted)));
+        });
+  }
+
+  private static Siblings message(Lookup.Siblings found, Delegated granted) {
+    return Siblings.newBuilder()
+        .setDirectory(found.directory().value())
+        .addAllDigests(found.names().stream().map(Name::digest).sorted().toList())
+        .setDelegated(granted)
+        .build();
   }
 
   private static Optional<Delegated> granted(

@@ -2,11 +2,14 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ForeseenName;
 import io.skerry.metadata.command.RequestKey;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.membership.PerGroup;
 import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
@@ -32,7 +35,9 @@ public final class Mutations {
     Scopes.requirePermitted(replica, command);
     RequestKey request = Translation.request(id);
     GroupCalls.Applied applied =
-        calls.submit(replica, new Submission(caller, Optional.of(request), command));
+        calls.submit(
+            replica,
+            new Submission(caller, Optional.of(request), command, foreseen(replica, caller, id)));
     var _ = leases(replica).renew(request.session());
     return applied;
   }
@@ -46,12 +51,34 @@ public final class Mutations {
     RequestKey request = Translation.request(order.id());
     calls.submit(
         order.replica(),
-        new Submission(order.caller(), Optional.of(request), order.command()),
+        new Submission(
+            order.caller(),
+            Optional.of(request),
+            order.command(),
+            foreseen(order.replica(), order.caller(), order.id())),
         call,
         (applied, view) -> {
           var _ = leases(order.replica()).renew(request.session());
           return reply.make(applied, view);
         });
+  }
+
+  /// Takes back what the sender has forgotten because of his change, and answers what he has noted.
+  private static Optional<ForeseenName> foreseen(
+      GroupReplica replica, Caller caller, RequestId id) {
+    Foreseen told = id.getForeseen();
+    long lease = told.getDelegationLease();
+    if (lease == 0 || !replica.delegations().owned(lease, caller.sessionOwner())) {
+      return Optional.empty();
+    }
+    for (Delegated one : told.getReturnedList()) {
+      replica.delegations().returned(lease, one.getNumber(), one.getInodesList());
+    }
+    return told.getDirectory() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new ForeseenName(
+                lease, Translation.inode(told.getDirectory()), Translation.name(told.getName())));
   }
 
   /// What somebody asks to be done in a namespace.

@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.SumTreeReply;
@@ -52,11 +53,18 @@ final class NameReads {
     }
     Lookup query = new Lookup(ask.caller(), ask.target(), rights);
     long lease = request.getDelegationLease();
+    DelegatedReads.Asked asked = DelegatedReads.Asked.of(ask, lease, staleness);
     StatReply reply =
         reads.read(
-            DelegatedReads.Asked.of(ask, lease, staleness),
+            asked,
             (rows, index) -> lease == 0 ? found(query, rows, index) : look(query, rows, index),
             new Places(request.getPlace()));
+    if (reply.getAbsent() && request.getSiblings() && staleness.isEmpty()) {
+      Optional<Siblings> siblings = reads.siblings(asked, query);
+      if (siblings.isPresent()) {
+        return reply.toBuilder().setSiblings(siblings.get()).build();
+      }
+    }
     if (reply.getAbsent() && !reply.hasDelegated()) {
       throw new Failure(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text());
     }

@@ -3,6 +3,7 @@ package io.skerry.proto.types;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /// One name in a directory: 1 to 255 bytes of UTF-8, without '/' and NUL, not "." or "..".
 public record Name(String value) implements Comparable<Name> {
@@ -34,6 +35,13 @@ public record Name(String value) implements Comparable<Name> {
 
   public byte[] utf8() {
     return value.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// CRC-32C of the UTF-8 form: names whose digests differ are different.
+  public int digest() {
+    CRC32C digest = new CRC32C();
+    digest.update(utf8());
+    return (int) digest.getValue();
   }
 
   /// Byte order of the UTF-8 form, the order of listings.

@@ -2,10 +2,15 @@ package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.types.Name;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -32,18 +37,14 @@ final class AnswerCache {
   /// One answer never takes more than this part of the memory.
   private static final long SHARE_MAX = 8;
 
-  /// Inodes told to be forgotten with one renewal.
-  private static final int FORGOTTEN_MAX = 10_000;
+  private static final StatReply ABSENT = StatReply.newBuilder().setAbsent(true).build();
 
   private final long bytesMax;
   private final long stalenessNanos;
   private final LongSupplier nanoClock;
   private final LinkedHashMap<Message, Kept> answers = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<Long, Inode> inodes = new HashMap<>();
-
-  /// Inodes that nothing hangs on any more, with their last grant; for the service to know.
-  private final Map<Long, Long> forgotten = new LinkedHashMap<>();
-
+  private final Marks marks = new Marks();
+  private final OwnNames own = new OwnNames();
   private final Set<Question> open = Collections.newSetFromMap(new IdentityHashMap<>());
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -65,12 +66,6 @@ final class AnswerCache {
     boolean delegated() {
       return !inodes.isEmpty();
     }
-  }
-
-  /// An inode that answers hang on.
-  private static final class Inode {
-    private final Set<Message> questions = new HashSet<>();
-    private long grant;
   }
 
   /// A question that is being asked. What is asked back meanwhile may be older than its answer, or
@@ -99,6 +94,9 @@ final class AnswerCache {
   /// @param place another question whose answer would do
   synchronized Optional<Message> find(Message question, Optional<Message> place) {
     Optional<Message> found = find(question).or(() -> place.flatMap(this::find));
+    if (found.isEmpty() && question instanceof StatRequest stat && missing(stat.getFile())) {
+      found = Optional.of(ABSENT);
+    }
     (found.isEmpty() ? misses : hits).increment();
     return found;
   }
@@ -178,8 +176,8 @@ final class AnswerCache {
     shrink();
   }
 
-  /// Keeps of an answer where a directory lies, if nothing has come in between; before {@link
-  /// #answered}.
+  /// Keeps what came with an answer, such as where a directory lies, if nothing has come in
+  /// between; before {@link #answered}.
   synchronized void placed(
       Question question, Message place, Message answer, Delegated delegated, Duration life) {
     Delegated granted = granted(question, Optional.of(delegated));
@@ -201,7 +199,7 @@ final class AnswerCache {
     remove(question);
     long size = size(question, answer, on.size());
     if (size <= bytesMax / SHARE_MAX) {
-      on.forEach(inode -> hang(inode, question, term.grant()));
+      on.forEach(inode -> marks.hang(inode, question, term.grant()));
       answers.put(question, new Kept(answer, on, size, term.askedNanos(), term.freshUntilNanos()));
       bytes += size;
     }
@@ -222,13 +220,6 @@ final class AnswerCache {
     return ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + INODE_BYTES * inodes;
   }
 
-  private void hang(long inode, Message question, long grant) {
-    Inode known = inodes.computeIfAbsent(inode, any -> new Inode());
-    known.questions.add(question);
-    known.grant = Math.max(known.grant, grant);
-    forgotten.remove(inode);
-  }
-
   private void shrink() {
     while (bytes > bytesMax) {
       Iterator<Message> eldest = answers.keySet().iterator();
@@ -242,29 +233,80 @@ final class AnswerCache {
       return;
     }
     bytes -= kept.bytes();
-    for (long inode : kept.inodes()) {
-      Inode known = inodes.get(inode);
-      if (known != null && known.questions.remove(question) && known.questions.isEmpty()) {
-        inodes.remove(inode);
-        forgotten.put(inode, known.grant);
-      }
-    }
+    marks.release(kept.inodes(), question);
   }
 
   /// What has gone since this was called last, by grants.
   synchronized List<Delegated> takeForgotten() {
-    Map<Long, Delegated.Builder> byGrant = new HashMap<>();
-    Iterator<Map.Entry<Long, Long>> next = forgotten.entrySet().iterator();
-    for (int count = 0; next.hasNext() && count < FORGOTTEN_MAX; count++) {
-      Map.Entry<Long, Long> one = next.next();
-      byGrant
-          .computeIfAbsent(one.getValue(), grant -> Delegated.newBuilder().setNumber(grant))
-          .addInodes(one.getKey());
-      // An answer that is late may hang on it by an earlier grant, which ends with this one.
-      open.forEach(question -> question.recalled.add(one.getKey()));
-      next.remove();
+    return told(marks.takeForgotten());
+  }
+
+  private List<Delegated> told(Map<Long, Long> gone) {
+    // An answer that is late may hang on one by an earlier grant, which ends with this one.
+    open.forEach(question -> question.recalled.addAll(gone.keySet()));
+    return Marks.byGrant(gone);
+  }
+
+  /// Before this client changes a file: forgets what that makes void, as far as it can be told
+  /// here. What is missed the service asks back.
+  synchronized Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
+    Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease);
+    FileRef file = path.reference();
+    Set<Message> gone = new HashSet<>(List.of(Questions.stat(file), file));
+    inode(file).ifPresent(inode -> gone.addAll(marks.questions(inode)));
+    if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
+      inode(path.parent().reference()).ifPresent(inode -> gone.addAll(marks.questions(inode)));
     }
-    return byGrant.values().stream().map(Delegated.Builder::build).toList();
+    long now = nanoClock.getAsLong();
+    Optional<Siblings> known =
+        kind == OwnChange.Kind.ADDING ? siblings(file, now) : Optional.empty();
+    if (known.isPresent() && own.making(known.get().getDirectory(), Questions.name(file), now)) {
+      foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
+    }
+    Set<Long> released = new HashSet<>();
+    for (Message question : gone) {
+      Optional.ofNullable(answers.get(question)).ifPresent(kept -> released.addAll(kept.inodes()));
+      remove(question);
+    }
+    return foreseen.addAllReturned(told(marks.takeForgotten(released))).build();
+  }
+
+  private Optional<Long> inode(FileRef file) {
+    Kept kept = answers.getOrDefault(Questions.stat(file), answers.get(file));
+    return kept != null && kept.answer() instanceof StatReply known && !known.getAbsent()
+        ? Optional.of(known.getAttributes().getInode())
+        : Optional.empty();
+  }
+
+  /// The service has decided about a change that was foreseen.
+  synchronized void decided(Foreseen foreseen) {
+    if (foreseen.getDirectory() != 0 && foreseen.getDelegationLease() == lease) {
+      own.decided(foreseen.getDirectory(), new Name(foreseen.getName()), nanoClock.getAsLong());
+    }
+  }
+
+  /// Whether there is certainly nothing under a name, by the names beside it.
+  private boolean missing(FileRef file) {
+    long now = nanoClock.getAsLong();
+    return siblings(file, now)
+        .filter(
+            known ->
+                Collections.binarySearch(known.getDigestsList(), Questions.name(file).digest()) < 0)
+        .filter(known -> !own.has(known.getDirectory(), Questions.name(file)))
+        .isPresent();
+  }
+
+  /// Never by their age: what this client has made since is noted only while they are delegated.
+  private Optional<Siblings> siblings(FileRef file, long now) {
+    return Questions.siblings(file)
+        .map(answers::get)
+        .filter(kept -> usable(now) && kept.freshUntilNanos() - now > 0)
+        .map(kept -> (Siblings) kept.answer());
+  }
+
+  /// Whether they are known.
+  synchronized boolean knowsSiblings(FileRef file) {
+    return siblings(file, nanoClock.getAsLong()).isPresent();
   }
 
   /// A lease has begun; everything older is void.
@@ -292,12 +334,7 @@ final class AnswerCache {
       return;
     }
     open.forEach(question -> question.recalled.addAll(asked));
-    for (long inode : asked) {
-      Inode known = inodes.get(inode);
-      if (known != null) {
-        List.copyOf(known.questions).forEach(this::remove);
-      }
-    }
+    asked.forEach(inode -> marks.questions(inode).forEach(this::remove));
   }
 
   /// This client has changed something, or may have: it sees that at once, however old its answers
@@ -320,8 +357,8 @@ final class AnswerCache {
   synchronized void over() {
     lease = 0;
     answers.clear();
-    inodes.clear();
-    forgotten.clear();
+    marks.clear();
+    own.clear();
     bytes = 0;
   }
 

@@ -1,11 +1,14 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.skerry.client.AnswerKeeper;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.transport.ElapsedTime;
 import io.skerry.client.transport.Timers;
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -48,7 +51,7 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// What is kept of one namespace.
-  private record Scope(AnswerCache cache, DelegationLine line) {}
+  private record Scope(AnswerCache cache, DelegationLine line, SiblingsPace pace) {}
 
   /// The answer from memory, or from the service.
   @SuppressWarnings("unchecked") // an answer is kept under its question, whose type says its own
@@ -90,7 +93,7 @@ public final class Delegations implements AutoCloseable {
       Scope scope, String name, Cacheable<Q, R> kind, Q question) throws CallFailedException {
     AnswerCache.Question asked = scope.cache().ask(question);
     try {
-      Q message = asked.lease() == 0 ? question : kind.under().apply(question, asked.lease());
+      Q message = asked.lease() == 0 ? question : under(scope, kind, question, asked.lease());
       R answer =
           router.call(new RoutedCall<>(name, kind.method(), message, false, router.deadline()));
       Optional<Delegated> delegated = kind.delegated().apply(answer);
@@ -100,11 +103,32 @@ public final class Delegations implements AutoCloseable {
       if (place.isPresent() && answer instanceof StatReply found && found.hasPlace()) {
         scope.cache().placed(asked, place.get(), found, found.getPlace(), kind.life());
       }
+      if (answer instanceof StatReply found && found.hasSiblings()) {
+        Message key = Questions.siblings(((StatRequest) question).getFile()).orElseThrow();
+        Siblings all = found.getSiblings();
+        scope.cache().placed(asked, key, all, all.getDelegated(), kind.life());
+      }
       scope.cache().answered(asked, answer, delegated, kind.life(), parts);
       return answer;
     } finally {
       scope.cache().failed(asked);
     }
+  }
+
+  /// Who goes through directories and misses a name will often make it, and others beside it.
+  @SuppressWarnings("unchecked") // it is of the type that it was
+  private static <Q extends Message> Q under(
+      Scope scope, Cacheable<Q, ?> kind, Q question, long lease) {
+    Q message = kind.under().apply(question, lease);
+    if (kind.equals(Cacheable.PLACE)
+        && message instanceof StatRequest stat
+        && !scope.cache().knowsSiblings(stat.getFile())
+        && Questions.siblings(stat.getFile())
+            .filter(all -> scope.pace().take(all, ElapsedTime.nanos()))
+            .isPresent()) {
+      return (Q) stat.toBuilder().setSiblings(true).build();
+    }
+    return message;
   }
 
   /// What the place of a directory is kept under, for who is content with that.
@@ -133,6 +157,22 @@ public final class Delegations implements AutoCloseable {
     return System.nanoTime() + left;
   }
 
+  /// Before this client asks for a change; empty if there is nothing to foresee.
+  Optional<OwnChange> changing(RemotePath path, MethodDescriptor<?, ?> method) {
+    Scope scope = scopes.get(path.namespace());
+    Optional<OwnChange.Kind> kind = OwnChange.kind(method);
+    if (scope == null || kind.isEmpty()) {
+      return Optional.empty();
+    }
+    Foreseen foreseen = scope.cache().foresee(path, kind.get());
+    List<Long> marks =
+        foreseen.getReturnedList().stream().flatMap(one -> one.getInodesList().stream()).toList();
+    if (!marks.isEmpty()) {
+      keeper.ifPresent(other -> other.forget(path.namespace(), marks));
+    }
+    return Optional.of(new OwnChange(scope.cache(), foreseen));
+  }
+
   /// This client has changed something in a namespace, or may have.
   void changed(String name) {
     Scope scope = scopes.get(name);
@@ -144,7 +184,8 @@ public final class Delegations implements AutoCloseable {
   private Scope scope(String name) {
     AnswerCache cache = new AnswerCache(bytesMax, staleness, ElapsedTime::nanos);
     Recalls recalls = new Recalls(name, cache, () -> keeper, outside);
-    return new Scope(cache, new DelegationLine(name, router, sessions, timer, recalls));
+    return new Scope(
+        cache, new DelegationLine(name, router, sessions, timer, recalls), new SiblingsPace());
   }
 
   /// Answers from memory, answers from the service, those of them from near by, and requests to

@@ -6,6 +6,7 @@ import io.skerry.client.PosixUser;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.security.Behalf;
+import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -57,7 +58,7 @@ public final class MetadataCalls {
   }
 
   /// The same for what callers change and write back: never an answer of some age.
-  <Q extends Message, R extends Message> R queryPresent(
+  public <Q extends Message, R extends Message> R queryPresent(
       RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
     return delegations.filter(Delegations::linearizable).isPresent()
         ? query(path, kind, request)
@@ -92,8 +93,20 @@ public final class MetadataCalls {
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request)
       throws SkerryException {
-    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, request, behalf);
-    return mutate(wanted, path.numbered().orElse(NO_INODE), subject);
+    Optional<OwnChange> own =
+        behalf.isPresent()
+            ? Optional.empty()
+            : delegations.flatMap(kept -> kept.changing(path, method));
+    Function<RequestId, Q> telling = id -> request.apply(own.map(it -> it.on(id)).orElse(id));
+    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, telling, behalf);
+    try {
+      R reply = mutate(wanted, path.numbered().orElse(NO_INODE), subject);
+      own.ifPresent(OwnChange::decided);
+      return reply;
+    } catch (SkerryException e) {
+      own.filter(it -> e.errorCode() == ErrorCode.ALREADY_EXISTS).ifPresent(OwnChange::decided);
+      throw e;
+    }
   }
 
   /// Changes a file exactly once. If the client has locks on it, it is refused with LOCK_LOST when

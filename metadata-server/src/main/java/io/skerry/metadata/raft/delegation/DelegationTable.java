@@ -17,7 +17,8 @@ import java.util.function.LongSupplier;
 /// Which sessions of a group may answer from memory, kept by its leader. A grant is given only for
 /// what is still as it was read; a command that changes something granted waits until its holders
 /// have given it back or their leases have run out. The sender of a command is asked like everybody
-/// else. Over any bound nothing is granted, which costs speed only.
+/// else, unless he has said it with his request. Over any bound nothing is granted, which costs
+/// speed only.
 public final class DelegationTable {
   /// Short enough to run out while another leader is elected, with the usual election timeout.
   public static final Duration LEASE = Duration.ofMillis(600);
@@ -39,7 +40,7 @@ public final class DelegationTable {
   private final RecentChanges changes;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final Map<Long, Lease> bySession = new HashMap<>();
-  private final Map<Subject, Map<Lease, Long>> grants = new HashMap<>();
+  private final Grants grants = new Grants();
   private final Map<Subject, Integer> awaited = new HashMap<>();
   private final Set<Wait> waits = new LinkedHashSet<>();
   private boolean open;
@@ -48,7 +49,6 @@ public final class DelegationTable {
   private long quietUntilNanos;
   private long lastLease;
   private long lastRecall;
-  private int total;
   private long granted;
   private long waited;
 
@@ -143,6 +143,12 @@ public final class DelegationTable {
     Optional.ofNullable(leases.get(number)).ifPresent(this::drop);
   }
 
+  /// Whether a lease is one of this principal.
+  public synchronized boolean owned(long number, String principal) {
+    Lease lease = leases.get(number);
+    return lease != null && lease.client.principal().equals(principal);
+  }
+
   /// The client has forgotten some subjects.
   ///
   /// @param grant those granted to it later stay
@@ -153,9 +159,8 @@ public final class DelegationTable {
     }
     for (long mark : marks) {
       Subject subject = new Subject(lease.client.namespace(), mark);
-      Long last = grants.getOrDefault(subject, Map.of()).get(lease);
-      if (last != null && last <= grant) {
-        release(lease, subject);
+      if (grants.lastTo(lease, subject).stream().anyMatch(last -> last <= grant)) {
+        grants.release(lease, subject);
       }
     }
   }
@@ -170,7 +175,7 @@ public final class DelegationTable {
     if (asked.everything()) {
       drop(lease);
     } else {
-      asked.subjects().forEach(subject -> release(lease, subject));
+      asked.subjects().forEach(subject -> grants.release(lease, subject));
     }
     answered(asked.waiting(), lease);
   }
@@ -191,7 +196,7 @@ public final class DelegationTable {
         open
             && unseenFlights == 0
             && lease.held.size() + size <= HELD_MAX
-            && total + size <= GRANTS_MAX
+            && grants.total() + size <= GRANTS_MAX
             && changes.atRest(subjects, readNanos, now)
             && subjects.stream().noneMatch(awaited::containsKey)
             && subjects.stream().allMatch(s -> s.namespace() == lease.client.namespace());
@@ -199,12 +204,7 @@ public final class DelegationTable {
       return OptionalLong.empty();
     }
     long grant = ++lease.grants;
-    for (Subject subject : subjects) {
-      grants.computeIfAbsent(subject, any -> new HashMap<>(2)).put(lease, grant);
-      if (lease.held.add(subject)) {
-        total++;
-      }
-    }
+    subjects.forEach(subject -> grants.add(lease, subject, grant));
     granted++;
     return OptionalLong.of(grant);
   }
@@ -229,7 +229,7 @@ public final class DelegationTable {
       return true; // nobody can hold anything
     }
     Set<Subject> subjects = Subject.touched(changed);
-    Set<Lease> holders = holders(subjects, now);
+    Set<Lease> holders = holders(subjects, flight, changed, now);
     Set<Lease> ending = ending(removed);
     boolean quiet = quietUntilNanos - now > 0 && !subjects.isEmpty();
     if (holders.isEmpty() && ending.isEmpty() && !quiet) {
@@ -260,10 +260,14 @@ public final class DelegationTable {
     return ending;
   }
 
-  private Set<Lease> holders(Set<Subject> subjects, long now) {
+  private Set<Lease> holders(Set<Subject> subjects, Flight flight, Overlay changed, long now) {
     Set<Lease> holders = new HashSet<>();
     for (Subject subject : subjects) {
-      holders.addAll(grants.getOrDefault(subject, Map.of()).keySet());
+      for (Lease lease : grants.holders(subject)) {
+        if (!flight.foreseenBy(lease, subject, changed)) {
+          holders.add(lease);
+        }
+      }
     }
     List<Lease> over = holders.stream().filter(lease -> lease.over(now)).toList();
     over.forEach(this::drop);
@@ -319,25 +323,12 @@ public final class DelegationTable {
     }
   }
 
-  private void release(Lease lease, Subject subject) {
-    if (lease.held.remove(subject)) {
-      total--;
-      Map<Lease, Long> holders = grants.get(subject);
-      if (holders != null) {
-        holders.remove(lease);
-        if (holders.isEmpty()) {
-          grants.remove(subject);
-        }
-      }
-    }
-  }
-
   private void drop(Lease lease) {
     if (leases.remove(lease.number) == null) {
       return;
     }
     bySession.remove(lease.client.session(), lease);
-    List.copyOf(lease.held).forEach(subject -> release(lease, subject));
+    List.copyOf(lease.held).forEach(subject -> grants.release(lease, subject));
     outside.execute(lease.client.holder()::over);
     List<Lease.Recall> asked = List.copyOf(lease.asked.values());
     lease.asked.clear();
@@ -379,7 +370,7 @@ public final class DelegationTable {
       int leases, int held, int waiting, long granted, long waited, long recalls) {}
 
   public synchronized Counts counts() {
-    return new Counts(leases.size(), total, waits.size(), granted, waited, lastRecall);
+    return new Counts(leases.size(), grants.total(), waits.size(), granted, waited, lastRecall);
   }
 
   /// The nanoseconds of the table's clock.

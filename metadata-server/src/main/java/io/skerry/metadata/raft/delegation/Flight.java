@@ -1,6 +1,9 @@
 package io.skerry.metadata.raft.delegation;
 
+import io.skerry.metadata.command.ForeseenName;
 import io.skerry.metadata.command.Gate;
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.Overlay;
 import java.util.HashSet;
 import java.util.Optional;
@@ -16,11 +19,30 @@ public final class Flight implements Gate {
   boolean unseen;
 
   Optional<Wait> blocked = Optional.empty();
+  private Optional<ForeseenName> foreseen = Optional.empty();
   private final DelegationTable table;
 
   Flight(DelegationTable table, long epoch) {
     this.table = table;
     this.epoch = epoch;
+  }
+
+  /// Before a command is executed: what its sender has foreseen.
+  public void next(Optional<ForeseenName> name) {
+    foreseen = name;
+  }
+
+  /// Whether what a client holds stays right for it: the names of a directory to which the command
+  /// adds the one that it has foreseen, and no other, as a symbolic link could make it do.
+  boolean foreseenBy(Lease lease, Subject subject, Overlay changed) {
+    if (!subject.siblings() || foreseen.filter(it -> it.lease() == lease.number).isEmpty()) {
+      return false;
+    }
+    RowKey<?> name =
+        Dentry.key(subject.namespace(), foreseen.get().directory(), foreseen.get().name());
+    return changed.keys().stream()
+        .filter(key -> Subject.siblings(key, changed).filter(subject::equals).isPresent())
+        .allMatch(name::equals);
   }
 
   @Override

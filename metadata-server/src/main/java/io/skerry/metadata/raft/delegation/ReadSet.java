@@ -37,6 +37,15 @@ public final class ReadSet implements StateReader {
     return place;
   }
 
+  /// The same, and that the directory has no other names.
+  public Set<Subject> subjectsOfSiblings(InodeId directory) {
+    Set<Subject> all = subjectsOfPlace(directory);
+    subjects.stream()
+        .filter(subject -> subject.mark() == directory.value())
+        .forEach(subject -> all.add(subject.asSiblings()));
+    return all;
+  }
+
   @Override
   public <R extends Row> Optional<R> get(RowKey<R> key) {
     Optional<R> row = rows.get(key);

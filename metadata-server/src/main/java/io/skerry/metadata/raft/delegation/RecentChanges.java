@@ -83,7 +83,8 @@ final class RecentChanges {
     if (at == null) {
       return false;
     }
-    long rest = subject.partial() ? PARTIAL_REST_NANOS : restNanos;
+    // Who asks for all names is mostly the one who adds to them, and asks seldom.
+    long rest = subject.siblings() ? 0 : subject.partial() ? PARTIAL_REST_NANOS : restNanos;
     return nowNanos - at < rest || at - readNanos >= 0;
   }
 }

@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
 
 /// What is delegated: an inode with everything that is stored under its number, a directory's names
 /// among it; or less than that: the way through a directory, or a single name in one, which stay as
-/// they are while other names come and go.
+/// they are while other names come and go; or that a directory has no other names than it has,
+/// which stays so while names go.
 ///
 /// @param mark an inode's number, or that with some of the highest bits set. Clients only compare
 ///   it
@@ -35,6 +36,21 @@ public record Subject(int namespace, long mark) {
 
   Subject asWay() {
     return new Subject(namespace, mark | WAY);
+  }
+
+  Subject asSiblings() {
+    return new Subject(namespace, mark | WAY | NAME);
+  }
+
+  boolean siblings() {
+    return (mark & (WAY | NAME)) == (WAY | NAME);
+  }
+
+  /// The names of the directory that a changed row adds one to, if it does.
+  static Optional<Subject> siblings(RowKey<?> key, Overlay changed) {
+    return key.table() == Table.DENTRY && changed.get(key).isPresent()
+        ? of(key).map(Subject::asSiblings)
+        : Optional.empty();
   }
 
   /// One name, by a digest: two that share it are asked back together.
@@ -60,6 +76,7 @@ public record Subject(int namespace, long mark) {
       of(key).ifPresent(touched::add);
       if (key.table() == Table.DENTRY) {
         touched.add(name(key));
+        siblings(key, changed).ifPresent(touched::add);
       }
     }
     changed.changedWays().forEach(key -> touched.add(way(key)));

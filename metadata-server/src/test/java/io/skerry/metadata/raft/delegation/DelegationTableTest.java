@@ -11,15 +11,19 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.FileTarget;
+import io.skerry.metadata.command.ForeseenName;
 import io.skerry.metadata.command.MakeDirectory;
 import io.skerry.metadata.command.Mode;
 import io.skerry.metadata.command.OpenSession;
+import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.state.Holds;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,8 +107,13 @@ class DelegationTableTest {
   }
 
   private Tried run(Command command) {
+    return run(command, Optional.empty());
+  }
+
+  private Tried run(Command command, Optional<ForeseenName> foreseen) {
     Tried tried = new Tried();
     Flight flight = table.flight();
+    flight.next(foreseen);
     Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     tried.done = batch.tryExecute(submission).isPresent();
@@ -308,5 +317,30 @@ class DelegationTableTest {
     assertTrue(table.grant(lease + 1, ADMIN_NAME, seen("d"), before).isEmpty());
     Subject elsewhere = new Subject(2, 1);
     assertTrue(table.grant(lease, ADMIN_NAME, Set.of(elsewhere), before).isEmpty());
+  }
+
+  /// Grants all names of "d", and answers what the holder says before it makes "new" there.
+  private ForeseenName knowNames(long lease) {
+    ReadSet rows = new ReadSet(scene.store());
+    InodeId directory = new Lookup(ADMIN, at("d/free")).siblings(rows).orElseThrow().directory();
+    assertTrue(table.grant(lease, ADMIN_NAME, rows.subjectsOfSiblings(directory), now).isPresent());
+    return new ForeseenName(lease, directory, new Name("new"));
+  }
+
+  @Test
+  void whoKnowsAllNamesIsAskedForEveryNewOneButWhatHeHasForeseen() {
+    Optional<ForeseenName> own = Optional.of(knowNames(begin(1, alice)));
+    assertTrue(run(mkdir("d/new"), own).done);
+    assertTrue(run(new RemoveDirectory(scene.tick(), ADMIN, at("d/new"))).done);
+    assertFalse(run(mkdir("d/other"), own).done);
+    assertFalse(run(mkdir("d/new")).done);
+  }
+
+  @Test
+  void whatOneHasForeseenTheOtherHasNot() {
+    knowNames(begin(2, bob));
+    Optional<ForeseenName> own = Optional.of(knowNames(begin(1, alice)));
+    assertFalse(run(mkdir("d/new"), own).done);
+    assertEquals(List.of(0, 1), List.of(alice.recalls.size(), bob.recalls.size()));
   }
 }

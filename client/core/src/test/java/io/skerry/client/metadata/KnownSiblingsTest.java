@@ -1,0 +1,96 @@
+package io.skerry.client.metadata;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.types.Name;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// P2: when a client may say by itself that a name is free.
+class KnownSiblingsTest {
+  private static final Duration LIFE = Cacheable.PLACE.life();
+  private static final long LEASE = 7;
+  private static final long MARK = -5;
+
+  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private final AnswerCache cache = new AnswerCache(1 << 20, LIFE, () -> now);
+
+  @BeforeEach
+  void lease() {
+    cache.begun(LEASE, now + Duration.ofHours(1).toNanos());
+  }
+
+  private static RemotePath path(String name) {
+    return new RemotePath("demo", List.of("d", name));
+  }
+
+  private AnswerCache.Question ask() {
+    return cache.ask(Questions.stat(path("any").reference()));
+  }
+
+  /// The directory had the name "old" only.
+  private void answer(AnswerCache.Question asked) {
+    Delegated granted = Delegated.newBuilder().setNumber(1).addInodes(MARK).build();
+    Siblings all =
+        Siblings.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
+    cache.placed(
+        asked, Questions.siblings(path("any").reference()).orElseThrow(), all, granted, LIFE);
+    cache.failed(asked);
+  }
+
+  private boolean free(String name) {
+    return cache.find(Questions.stat(path(name).reference()), Optional.empty()).isPresent();
+  }
+
+  private Foreseen make(String name) {
+    return cache.foresee(path(name), OwnChange.Kind.ADDING);
+  }
+
+  @Test
+  void onlyWhileTheNamesAreDelegatedWhateverAgeIsAllowed() {
+    assertEquals(0, make("early").getDirectory());
+    answer(ask());
+    assertTrue(free("new"));
+    assertFalse(free("old"));
+    cache.recall(List.of(MARK));
+    assertFalse(free("new"));
+
+    cache.begun(LEASE + 1, now + 10);
+    answer(ask());
+    assertTrue(free("new"));
+    now += 10;
+    assertFalse(free("new"));
+  }
+
+  @Test
+  void anOwnNameOutlastsEveryAnswerThatWasAskedForBeforeItWasMade() {
+    answer(ask());
+    Foreseen foreseen = make("new");
+    assertEquals(5, foreseen.getDirectory());
+    assertFalse(free("new"));
+    assertEquals(0, make("new").getDirectory(), "the first one would end it for both");
+    now += LIFE.toNanos() / 2;
+    AnswerCache.Question slow = ask();
+    cache.decided(foreseen);
+
+    now += LIFE.toNanos() - 1;
+    answer(slow);
+    assertEquals(5, make("another").getDirectory());
+    assertTrue(free("third"));
+    assertFalse(free("new"));
+
+    now += 2;
+    answer(ask());
+    make("fourth");
+    assertTrue(free("new"), "the service has said so since");
+    assertFalse(free("another"), "it may still be made");
+  }
+}
