@@ -99,7 +99,7 @@ public final class FileEditor implements Closeable {
     return content.byNumber().text();
   }
 
-  /// The file as of its opening or the last commit.
+  /// The file as of its opening or the last commit, or as it was looked at since.
   public FileStatus status() {
     return content.status();
   }

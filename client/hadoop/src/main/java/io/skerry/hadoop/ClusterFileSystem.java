@@ -3,16 +3,20 @@ package io.skerry.hadoop;
 import io.skerry.client.AccessLists;
 import io.skerry.client.Links;
 import io.skerry.client.UserAccount;
+import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.BulkDelete;
@@ -29,6 +33,7 @@ import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.fs.statistics.IOStatistics;
 import org.apache.hadoop.fs.statistics.IOStatisticsSource;
+import org.apache.hadoop.io.MultipleIOException;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.token.Token;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +45,7 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
   private static final long UNCHANGED = -1;
 
   private final Operations operations = new Operations();
+  private final Set<Closeable> writing = ConcurrentHashMap.newKeySet();
   private URI uri = URI.create(Settings.SCHEME + ":///");
   private @Nullable Cluster cluster;
   private @Nullable Path workingDirectory;
@@ -351,10 +357,27 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
         .orElseThrow(() -> new FileNotFoundException(path + ": is no symbolic link"));
   }
 
+  /// Streams that are open for writing.
+  Set<Closeable> writing() {
+    return writing;
+  }
+
+  /// Commits what is still being written, as HDFS does.
   @Override
   public void close() throws IOException {
     try {
+      List<IOException> failures = new ArrayList<>();
+      for (Closeable stream : List.copyOf(writing)) {
+        try {
+          stream.close();
+        } catch (IOException e) {
+          failures.add(e);
+        }
+      }
       super.close();
+      if (!failures.isEmpty()) {
+        throw MultipleIOException.createIOException(failures);
+      }
     } finally {
       closed = true;
       if (cluster != null) {

@@ -63,7 +63,8 @@ final class Content {
   }
 
   private FSDataOutputStream written(FileWriter writer, long position) throws IOException {
-    return new FSDataOutputStream(
-        new SkerryOutputStream(owner, writer), owner.bytesMoved(), position);
+    SkerryOutputStream stream = new SkerryOutputStream(owner, writer);
+    owner.writing().add(stream);
+    return new FSDataOutputStream(stream, owner.bytesMoved(), position);
   }
 }

@@ -79,6 +79,7 @@ final class SkerryOutputStream extends OutputStream
   public void close() throws IOException {
     if (!closed) {
       closed = true;
+      owner.writing().remove(this);
       Failures.doing(writer::close);
     }
   }

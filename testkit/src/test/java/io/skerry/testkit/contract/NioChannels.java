@@ -15,6 +15,7 @@ import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.Channels;
@@ -26,15 +27,18 @@ import java.nio.channels.FileLock;
 import java.nio.channels.NonReadableChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +87,41 @@ abstract class NioChannels {
       assertTrue(Files.exists(file));
     }
     assertFalse(Files.exists(file));
+  }
+
+  @Test
+  void anotherFileThatHasTakenTheNameDoesNot() throws Exception {
+    Path file = file("taken", 1);
+    try (FileChannel _ = FileChannel.open(file, StandardOpenOption.DELETE_ON_CLOSE)) {
+      Files.move(file("taker", 2), file, StandardCopyOption.REPLACE_EXISTING);
+    }
+    assertArrayEquals(bytes(2), Files.readAllBytes(file));
+  }
+
+  @Test
+  void whoGetsALockFindsTheEndThatOthersHaveLeft() throws Exception {
+    Path file = file("journal", 0);
+    try (FileChannel one = FileChannel.open(file, StandardOpenOption.WRITE);
+        FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      for (byte record = 0; record < 4; record++) {
+        FileChannel channel = record % 2 == 0 ? one : other;
+        try (var _ = channel.lock()) {
+          channel.write(ByteBuffer.wrap(new byte[] {record}), channel.size());
+        }
+      }
+    }
+    assertArrayEquals(new byte[] {0, 1, 2, 3}, Files.readAllBytes(file));
+  }
+
+  @Test
+  void aFileThatIsMovedOntoItselfByAnotherAddressStays() throws Exception {
+    Path file = file("itself", 10);
+    URI address = URI.create("skerry://another-address/");
+    try (var again =
+        FileSystems.newFileSystem(address, Map.of("client", cluster().config("alice", "a")))) {
+      Files.move(file, again.getPath(file.toString()), StandardCopyOption.REPLACE_EXISTING);
+    }
+    assertArrayEquals(bytes(10), Files.readAllBytes(file));
   }
 
   @Test

@@ -114,6 +114,41 @@ final class MountLocksTest extends MountScene {
   }
 
   @Test
+  void aLockShowsWhatOthersHaveWrittenThoughOwnBytesWait() throws Exception {
+    Path one = folder("one").resolve("f");
+    Files.write(one, new byte[100]);
+    try (FileChannel a = FileChannel.open(one, READ, WRITE);
+        FileChannel b = FileChannel.open(folder("other").resolve("f"), READ, WRITE)) {
+      assertArrayEquals(new byte[100], read(a, 0, 100));
+      a.write(ByteBuffer.wrap(new byte[] {1}), 0);
+      try (FileLock _ = b.lock(1, 1, false)) {
+        b.write(ByteBuffer.wrap(new byte[] {2}), 1);
+      }
+      try (FileLock _ = a.lock(1, 1, false)) {
+        assertArrayEquals(new byte[] {1, 2}, read(a, 0, 2));
+      }
+    }
+  }
+
+  @Test
+  void theLockOfAnOpenFileDescriptionEndsWithIt() throws Exception {
+    Path one = folder("one").resolve("f");
+    Files.createFile(one);
+    // F_OFD_SETLK with F_WRLCK for all of the file; it holds that until its input ends.
+    String script =
+        "open(F, '+<', $ARGV[0]) and fcntl(F, 37, my $l = pack('s x30', 1)) or die $!;"
+            + " syswrite(STDOUT, '.'); <STDIN>";
+    Process holder = new ProcessBuilder("perl", "-e", script, one.toString()).start();
+    assertEquals('.', holder.getInputStream().read());
+    try (FileChannel other = FileChannel.open(folder("other").resolve("f"), READ, WRITE)) {
+      assertNull(other.tryLock());
+      holder.getOutputStream().close();
+      assertEquals(0, ended(holder));
+      await().atMost(PATIENCE).until(() -> other.tryLock() != null);
+    }
+  }
+
+  @Test
   void aMountThatIsKilledGivesItsLocksBack() throws Exception {
     MountProcess killed = mount("one");
     Path one = killed.folder().resolve("f");

@@ -171,7 +171,7 @@ public final class ContentCalls {
       return truncate(path, inode, proven, size);
     } catch (SkerryException e) {
       // A service of an older version lets only the owner name a file by its number.
-      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || inodeAt(path) != inode) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || stat(path).inode() != inode) {
         throw e;
       }
       return truncate(path, inode, path.reference(Links.FOLLOW), size);
@@ -189,14 +189,11 @@ public final class ContentCalls {
     return StatusTranslation.status(path, reply.getAttributes());
   }
 
-  private long inodeAt(RemotePath path) throws SkerryException {
-    return calls
-        .query(
-            path,
-            NamespaceServiceGrpc.getStatMethod(),
-            StatRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build())
-        .getAttributes()
-        .getInode();
+  /// The file as it is now.
+  FileStatus stat(RemotePath path) throws SkerryException {
+    StatRequest request = StatRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build();
+    return StatusTranslation.status(
+        path, calls.queryPresent(path, Cacheable.STAT, request).getAttributes());
   }
 
   FileStatus setMtime(RemotePath path, long inode, Instant mtime) throws SkerryException {

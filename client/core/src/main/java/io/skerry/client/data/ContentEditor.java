@@ -15,6 +15,9 @@ public final class ContentEditor {
   private final boolean append;
   private Optional<ContentReader> reader = Optional.empty();
 
+  /// Whether the size has to be asked for before it is told.
+  private boolean outdated;
+
   private ContentEditor(DataContext context, ContentWriter writer, boolean append) {
     this.context = context;
     this.writer = writer;
@@ -59,6 +62,10 @@ public final class ContentEditor {
   /// The size with everything that was written; of a file that is appended to, after a commit.
   public synchronized long size() throws SkerryException {
     writer.usable();
+    if (outdated) {
+      writer.seen(context.calls().stat(byNumber()));
+      outdated = false;
+    }
     if (!append) {
       return writer.size();
     }
@@ -85,6 +92,7 @@ public final class ContentEditor {
 
   /// What others have committed shows from now on.
   public synchronized void look() {
+    outdated = true;
     forgetReader();
   }
 

@@ -38,6 +38,9 @@ public final class ContentWriter {
   private long memoryWaitMillis = MEMORY_WAIT_MILLIS;
   private boolean closed;
 
+  /// An editor's new file stays whatever happens, as on a disk: others may have it open.
+  private boolean staysIfNew;
+
   private ContentWriter(
       DataContext context,
       RemotePath path,
@@ -80,7 +83,10 @@ public final class ContentWriter {
   static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     WriteHandle handle = context.calls().openForWrite(path, options);
-    return new ContentWriter(context, path, handle, options, /* shared= */ true).onWhatWasSeen();
+    ContentWriter writer =
+        new ContentWriter(context, path, handle, options, /* shared= */ true).onWhatWasSeen();
+    writer.staysIfNew = true;
+    return writer;
   }
 
   public synchronized void write(byte[] bytes, int offset, int length) throws SkerryException {
@@ -237,6 +243,11 @@ public final class ContentWriter {
     return Math.max(commits.sizeBefore(), written.end());
   }
 
+  /// Takes note of what others have made of the file.
+  synchronized void seen(FileStatus now) {
+    commits.became(now);
+  }
+
   /// Whether something would change at a commit.
   synchronized boolean dirty() {
     return commits.replaces() || !written.isEmpty();
@@ -288,7 +299,11 @@ public final class ContentWriter {
     waiting.ifPresent(PendingChunk::abandon);
     filling = Optional.empty();
     waiting = Optional.empty();
-    if (!handle.created() || commits.status().isEmpty() || commits.tried() || unreachable()) {
+    if (staysIfNew
+        || !handle.created()
+        || commits.status().isEmpty()
+        || commits.tried()
+        || unreachable()) {
       return;
     }
     try {

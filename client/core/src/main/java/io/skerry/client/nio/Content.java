@@ -3,6 +3,7 @@ package io.skerry.client.nio;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
 import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
 import io.skerry.client.LockSpec;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -36,6 +37,9 @@ sealed interface Content {
 
   /// The same text for every open of a file.
   String lockKey();
+
+  /// Whether this is that file.
+  boolean is(FileStatus file);
 
   private static String withoutHandle(String byNumber) {
     int colon = byNumber.indexOf(':');
@@ -91,6 +95,11 @@ sealed interface Content {
     }
 
     @Override
+    public boolean is(FileStatus file) {
+      return file.isDirectory();
+    }
+
+    @Override
     public String lockKey() {
       return path.toString();
     }
@@ -140,6 +149,11 @@ sealed interface Content {
     public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
         throws IOException, InterruptedException {
       return reader.lock(wanted, timeout);
+    }
+
+    @Override
+    public boolean is(FileStatus file) {
+      return file.inode() == reader.status().inode();
     }
 
     @Override
@@ -194,6 +208,11 @@ sealed interface Content {
     public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
         throws IOException, InterruptedException {
       return editor.lock(wanted, timeout);
+    }
+
+    @Override
+    public boolean is(FileStatus file) {
+      return file.inode() == editor.status().inode();
     }
 
     @Override

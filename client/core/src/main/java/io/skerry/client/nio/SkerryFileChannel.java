@@ -1,5 +1,7 @@
 package io.skerry.client.nio;
 
+import io.skerry.client.FileSystem;
+import io.skerry.client.Links;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -374,7 +376,10 @@ final class SkerryFileChannel extends FileChannel {
 
   private void delete() throws IOException {
     try {
-      path.getFileSystem().filesWhileClosing().delete(located);
+      FileSystem files = path.getFileSystem().filesWhileClosing();
+      if (content.is(files.stat(located, Links.FOLLOW))) { // or another file has taken the name
+        files.delete(located);
+      }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw Problems.of(e, path);

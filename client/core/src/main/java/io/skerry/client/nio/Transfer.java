@@ -280,6 +280,9 @@ final class Transfer {
           source.toString(), target.toString(), ErrorCode.CROSS_NAMESPACE.text());
     }
     FileStatus original = Attributes.stat(source, Links.KEEP);
+    if (there().filter(there -> same(original, there)).isPresent()) {
+      return;
+    }
     if (original.isDirectory()) {
       requireEmpty();
     }
@@ -287,6 +290,9 @@ final class Transfer {
         new Options.Copying(options.replace(), /* attributes= */ true, false, Links.KEEP);
     new Transfer(source, target, whole).copy(Links.KEEP);
     try {
+      if (from.stat(sourcePath, Links.KEEP).inode() != original.inode()) {
+        return; // it is the copy, if two addresses lead to one cluster; or somebody else's file
+      }
       if (original.isDirectory()) {
         from.removeDirectory(sourcePath);
       } else {

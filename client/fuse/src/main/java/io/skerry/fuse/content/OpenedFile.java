@@ -1,6 +1,5 @@
 package io.skerry.fuse.content;
 
-import io.skerry.client.ContentLocation;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// One file that is open in the mount, whoever has it open: all see at once what one writes. What
@@ -79,10 +79,10 @@ public final class OpenedFile {
     return hold.byNumber(as);
   }
 
-  /// Opens what was committed last, unless something waits that was written to the one before.
+  /// Opens what was committed last, unless something waits for the end of the one before.
   synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseFailure {
     FileReader opened = hold.open(as, path);
-    if (clean()) {
+    if (!appends()) {
       show(opened);
     }
   }
@@ -113,6 +113,11 @@ public final class OpenedFile {
 
   private boolean clean() {
     return waiting.isEmpty() && handedOnEnd == 0;
+  }
+
+  /// What waits has its place from the size that is known, and can be laid over no other version.
+  private boolean appends() {
+    return appending && !clean();
   }
 
   private void show(FileReader opened) {
@@ -147,7 +152,7 @@ public final class OpenedFile {
       return; // it was asked for before a commit that has ended since
     }
     hold.seen(status);
-    if (!clean()) {
+    if (appends()) {
       return;
     }
     boolean same =
@@ -162,15 +167,16 @@ public final class OpenedFile {
   /// Looks at what others have committed, as who has just got a lock must.
   ///
   /// @return whether what the kernel keeps of the content may be old
-  public boolean look() throws SkerryException {
+  public synchronized boolean look() throws SkerryException {
+    if (appends()) {
+      commit();
+    }
     FileAccess access = hold.access(/* toWrite= */ false).orElseThrow();
     FileStatus now = access.files().stat(access.path());
     noticed(now);
-    synchronized (this) {
-      boolean old = now.version() != node.pagesVersion();
-      node.pagesAre(now.version());
-      return old;
-    }
+    boolean old = now.version() != node.pagesVersion();
+    node.pagesAre(now.version());
+    return old;
   }
 
   /// The file as it was seen last, for when the service has nothing left of it but contents.
@@ -351,17 +357,10 @@ public final class OpenedFile {
       throw new FuseFailure(Errno.ENXIO);
     }
     ReadAhead source = version();
-    List<ContentLocation> pieces =
-        source == null ? List.of() : source.reader().locations(offset, committedSize - offset);
-    for (ContentLocation piece : pieces) {
-      if (piece.hole() == hole) {
-        return piece.position();
-      }
-    }
-    if (hole) {
-      return committedSize;
-    }
-    throw new FuseFailure(Errno.ENXIO);
+    OptionalLong found = source == null ? OptionalLong.empty() : source.next(offset, hole);
+    return hole
+        ? found.orElse(committedSize)
+        : found.orElseThrow(() -> new FuseFailure(Errno.ENXIO));
   }
 
   /// Commits, then cuts the file or extends it by zeros.

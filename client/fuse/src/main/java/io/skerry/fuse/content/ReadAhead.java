@@ -1,10 +1,12 @@
 package io.skerry.fuse.content;
 
+import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -40,6 +42,14 @@ final class ReadAhead {
 
   FileReader reader() {
     return reader;
+  }
+
+  /// Where the next hole begins, or the next data, from a place within the file on.
+  OptionalLong next(long offset, boolean hole) throws SkerryException {
+    return reader.locations(offset, Math.max(0, reader.size() - offset)).stream()
+        .filter(piece -> piece.hole() == hole)
+        .mapToLong(ContentLocation::position)
+        .findFirst();
   }
 
   /// Reads all that is there of a stretch.

@@ -17,6 +17,7 @@ import io.skerry.proto.types.FileType;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -38,9 +39,12 @@ final class ContentOperations {
   /// A descriptor of some process, as the kernel holds it.
   ///
   /// @param failures how many errors of writing the file had had when it was opened
-  private record Handle(OpenedFile file, boolean reads, boolean writes, int failures) {
+  /// @param lockers who has locked ranges through it and has not closed it. An open file
+  ///   description (F_OFD_SETLK) never does: its locks end with the handle
+  private record Handle(
+      OpenedFile file, boolean reads, boolean writes, int failures, Set<Long> lockers) {
     static Handle of(OpenedFile file, boolean reads, boolean writes) {
-      return new Handle(file, reads, writes, file.failures());
+      return new Handle(file, reads, writes, file.failures(), ConcurrentHashMap.newKeySet());
     }
 
     /// Commits, or tells what has been lost of what was written by this descriptor's time.
@@ -148,6 +152,7 @@ final class ContentOperations {
         handle.commit();
       }
     } finally {
+      handle.lockers().remove(flush.owner());
       locks.release(handle.file(), LockSpec.Kind.RANGE, flush.owner());
     }
   }
@@ -157,7 +162,11 @@ final class ContentOperations {
   }
 
   void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseFailure {
-    locks.set(handle(set.handle()).file(), set, reply);
+    Handle handle = handle(set.handle());
+    if (!set.wholeFile() && set.lock().type() != Operation.LockType.NONE) {
+      handle.lockers().add(set.owner());
+    }
+    locks.set(handle.file(), set, reply);
   }
 
   void sync(Operation.Sync sync) throws SkerryException, FuseFailure {
@@ -173,6 +182,9 @@ final class ContentOperations {
     try {
       if (release.unlocks()) {
         locks.release(file, LockSpec.Kind.FILE, release.owner());
+      }
+      for (long owner : handle.lockers()) {
+        locks.release(file, LockSpec.Kind.RANGE, owner);
       }
     } finally {
       opened.release(file);
