@@ -357,7 +357,8 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
         .orElseThrow(() -> new FileNotFoundException(path + ": is no symbolic link"));
   }
 
-  /// Streams that are open for writing.
+  /// Streams that are committed when this is closed: not those that would put half a file in the
+  /// place of a whole one.
   Set<Closeable> writing() {
     return writing;
   }

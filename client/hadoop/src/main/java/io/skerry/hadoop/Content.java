@@ -64,7 +64,9 @@ final class Content {
 
   private FSDataOutputStream written(FileWriter writer, long position) throws IOException {
     SkerryOutputStream stream = new SkerryOutputStream(owner, writer);
-    owner.writing().add(stream);
+    if (writer.status().size() == position) { // else it replaces a file, which stays until a commit
+      owner.writing().add(stream);
+    }
     return new FSDataOutputStream(stream, owner.bytesMoved(), position);
   }
 }

@@ -65,14 +65,19 @@ final class SkerryOutputStream extends OutputStream
   public void hflush() throws IOException {
     requireOpen();
     counters.incrementCounter(StoreStatisticNames.OP_HFLUSH);
-    Failures.doing(writer::sync);
+    commit();
   }
 
   @Override
   public void hsync() throws IOException {
     requireOpen();
     counters.incrementCounter(StoreStatisticNames.OP_HSYNC);
+    commit();
+  }
+
+  private void commit() throws IOException {
     Failures.doing(writer::sync);
+    owner.writing().add(this);
   }
 
   @Override

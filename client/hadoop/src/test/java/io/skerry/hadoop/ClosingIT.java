@@ -14,10 +14,13 @@ final class ClosingIT {
   }
 
   @Test
-  void closingTheFileSystemCommitsItsOpenStreams() throws IOException {
+  void closingTheFileSystemCommitsItsOpenStreamsButReplacesNoFile() throws IOException {
     Path file = new Path("/demo/left-open");
     try (FileSystem files = open()) {
       files.create(file).write(new byte[10]);
+    }
+    try (FileSystem files = open()) {
+      files.create(file, /* overwrite= */ true).write(new byte[5]);
     }
     try (FileSystem files = open()) {
       assertEquals(10, files.getFileStatus(file).getLen());

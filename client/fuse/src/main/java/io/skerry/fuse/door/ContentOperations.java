@@ -39,10 +39,10 @@ final class ContentOperations {
   /// A descriptor of some process, as the kernel holds it.
   ///
   /// @param failures how many errors of writing the file had had when it was opened
-  /// @param lockers who has locked ranges through it and has not closed it. An open file
-  ///   description (F_OFD_SETLK) never does: its locks end with the handle
+  /// @param lockers who has locked through it and has not closed it. An open file description
+  ///   (flock, F_OFD_SETLK) never does: its locks end with the handle
   private record Handle(
-      OpenedFile file, boolean reads, boolean writes, int failures, Set<Long> lockers) {
+      OpenedFile file, boolean reads, boolean writes, int failures, Set<Locker> lockers) {
     static Handle of(OpenedFile file, boolean reads, boolean writes) {
       return new Handle(file, reads, writes, file.failures(), ConcurrentHashMap.newKeySet());
     }
@@ -52,6 +52,8 @@ final class ContentOperations {
       file.commitFor(failures);
     }
   }
+
+  private record Locker(LockSpec.Kind kind, long owner) {}
 
   private Handle handle(long number) throws FuseFailure {
     Handle handle = handles.get(number);
@@ -152,7 +154,7 @@ final class ContentOperations {
         handle.commit();
       }
     } finally {
-      handle.lockers().remove(flush.owner());
+      handle.lockers().remove(new Locker(LockSpec.Kind.RANGE, flush.owner()));
       locks.release(handle.file(), LockSpec.Kind.RANGE, flush.owner());
     }
   }
@@ -163,8 +165,11 @@ final class ContentOperations {
 
   void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(set.handle());
-    if (!set.wholeFile() && set.lock().type() != Operation.LockType.NONE) {
-      handle.lockers().add(set.owner());
+    if (set.lock().type() != Operation.LockType.NONE) {
+      synchronized (handle.file()) {
+        LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
+        handle.lockers().add(new Locker(kind, set.owner()));
+      }
     }
     locks.set(handle.file(), set, reply);
   }
@@ -180,16 +185,24 @@ final class ContentOperations {
     }
     OpenedFile file = handle.file();
     try {
-      if (release.unlocks()) {
-        locks.release(file, LockSpec.Kind.FILE, release.owner());
-      }
-      for (long owner : handle.lockers()) {
-        locks.release(file, LockSpec.Kind.RANGE, owner);
-      }
+      unlock(handle);
     } finally {
       opened.release(file);
       if (opened.of(file.node()).isEmpty()) {
         locks.closed(file);
+      }
+    }
+  }
+
+  /// The kernel does not wait for a release, and may have given the number of an owner to the next
+  /// description of the same file meanwhile: that one keeps what it has.
+  private void unlock(Handle gone) throws SkerryException {
+    for (Locker locker : gone.lockers()) {
+      synchronized (gone.file()) {
+        if (handles.values().stream()
+            .noneMatch(other -> other.file() == gone.file() && other.lockers().contains(locker))) {
+          locks.release(gone.file(), locker.kind(), locker.owner());
+        }
       }
     }
   }

@@ -79,10 +79,7 @@ public sealed interface Operation {
   record Flush(long handle, long owner) implements OnHandle {}
 
   /// The last descriptor of an open file is closed.
-  ///
-  /// @param owner of locks on the whole file
-  /// @param unlocks whether such a lock may be there
-  record Release(long handle, long owner, boolean unlocks) implements OnHandle {}
+  record Release(long handle) implements OnHandle {}
 
   /// Asks who stands against a lock.
   record GetLock(long handle, long owner, LockRange lock) implements OnHandle {}

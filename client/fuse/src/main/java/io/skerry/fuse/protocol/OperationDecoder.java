@@ -26,7 +26,6 @@ final class OperationDecoder {
   private static final int MTIME_NOW = 1 << 8;
   private static final int WRITTEN_BACK = 1;
   private static final int NANOS = 1_000_000_000;
-  private static final int UNLOCKS_FILE = 1 << 1;
   private static final int LOCKS_FILE = 1;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
@@ -58,7 +57,7 @@ final class OperationDecoder {
           case READ, READDIR, READDIRPLUS -> read(opcode, in);
           case WRITE -> write(in);
           case FLUSH -> flush(in);
-          case RELEASE -> release(in);
+          case RELEASE -> new Operation.Release(in.int64());
           case GETLK, SETLK, SETLKW -> lock(opcode, in);
           case FSYNC -> new Operation.Sync(in.int64());
           case FALLOCATE -> new Operation.Allocate(in.int64(), in.int64(), in.int64(), in.int32());
@@ -212,13 +211,6 @@ final class OperationDecoder {
     long handle = in.int64();
     in.skip(8);
     return new Operation.Flush(handle, in.int64());
-  }
-
-  private static Operation release(Input in) throws FuseFailure {
-    long handle = in.int64();
-    in.skip(4);
-    int how = in.int32();
-    return new Operation.Release(handle, in.int64(), (how & UNLOCKS_FILE) != 0);
   }
 
   private static Operation lock(Opcode opcode, Input in) throws FuseFailure {
