@@ -252,10 +252,9 @@ final class AnswerCache {
   synchronized Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
     Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease);
     FileRef file = path.reference();
-    Set<Message> gone = new HashSet<>(List.of(Questions.stat(file), file));
-    inode(file).ifPresent(inode -> gone.addAll(marks.questions(inode)));
-    if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
-      inode(path.parent().reference()).ifPresent(inode -> gone.addAll(marks.questions(inode)));
+    Optional<Long> there = inode(file);
+    if (kind == OwnChange.Kind.ADDING && there.isPresent()) {
+      return foreseen.build(); // it will be refused
     }
     long now = nanoClock.getAsLong();
     Optional<Siblings> known =
@@ -263,12 +262,20 @@ final class AnswerCache {
     if (known.isPresent() && own.making(known.get().getDirectory(), Questions.name(file), now)) {
       foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
     }
-    Set<Long> released = new HashSet<>();
-    for (Message question : gone) {
-      Optional.ofNullable(answers.get(question)).ifPresent(kept -> released.addAll(kept.inodes()));
-      remove(question);
+    Set<Long> touched = new HashSet<>();
+    there.ifPresent(touched::add);
+    if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
+      inode(path.parent().reference()).ifPresent(touched::add);
     }
-    return foreseen.addAllReturned(told(marks.takeForgotten(released))).build();
+    Set<Message> gone = new HashSet<>();
+    touched.forEach(inode -> gone.addAll(marks.questions(inode)));
+    // The mark of its name is among these. What else is forgotten goes with the renewals.
+    for (Message question : List.of(Questions.stat(file), file)) {
+      Optional.ofNullable(answers.get(question)).ifPresent(kept -> touched.addAll(kept.inodes()));
+      gone.add(question);
+    }
+    gone.forEach(this::remove);
+    return foreseen.addAllReturned(told(marks.takeForgotten(touched))).build();
   }
 
   private Optional<Long> inode(FileRef file) {

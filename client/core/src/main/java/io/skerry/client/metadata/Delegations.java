@@ -95,7 +95,7 @@ public final class Delegations implements AutoCloseable {
     try {
       Q message = asked.lease() == 0 ? question : under(scope, kind, question, asked.lease());
       R answer =
-          router.call(new RoutedCall<>(name, kind.method(), message, false, router.deadline()));
+          call(scope, new RoutedCall<>(name, kind.method(), message, false, router.deadline()));
       Optional<Delegated> delegated = kind.delegated().apply(answer);
       List<Cacheable.Part> parts =
           delegated.isPresent() ? kind.parts().apply(question, answer) : List.of();
@@ -115,6 +115,19 @@ public final class Delegations implements AutoCloseable {
     }
   }
 
+  private <Q, R> R call(Scope scope, RoutedCall<Q, R> call) throws CallFailedException {
+    boolean found = false;
+    try {
+      R answer = router.call(call);
+      found = !(answer instanceof StatReply stat && stat.getAbsent());
+      return answer;
+    } finally {
+      if (!found && call.request() instanceof StatRequest stat && stat.getSiblings()) {
+        scope.pace().listed(Questions.siblings(stat.getFile()).orElseThrow(), ElapsedTime.nanos());
+      }
+    }
+  }
+
   /// Who goes through directories and misses a name will often make it, and others beside it.
   @SuppressWarnings("unchecked") // it is of the type that it was
   private static <Q extends Message> Q under(
@@ -124,7 +137,7 @@ public final class Delegations implements AutoCloseable {
         && message instanceof StatRequest stat
         && !scope.cache().knowsSiblings(stat.getFile())
         && Questions.siblings(stat.getFile())
-            .filter(all -> scope.pace().take(all, ElapsedTime.nanos()))
+            .filter(all -> scope.pace().due(all, ElapsedTime.nanos()))
             .isPresent()) {
       return (Q) stat.toBuilder().setSiblings(true).build();
     }

@@ -21,7 +21,7 @@ record OwnChange(AnswerCache cache, Foreseen foreseen) {
       Map.of(
           NamespaceServiceGrpc.getCreateFileMethod(), Kind.ADDING,
           NamespaceServiceGrpc.getMakeDirectoryMethod(), Kind.ADDING,
-          NamespaceServiceGrpc.getMakeLinkMethod(), Kind.ADDING,
+          NamespaceServiceGrpc.getMakeLinkMethod(), Kind.ATTRIBUTES,
           NamespaceServiceGrpc.getMakeNodeMethod(), Kind.ADDING,
           NamespaceServiceGrpc.getMakeSymbolicLinkMethod(), Kind.ADDING,
           NamespaceServiceGrpc.getRemoveDirectoryMethod(), Kind.REMOVING,

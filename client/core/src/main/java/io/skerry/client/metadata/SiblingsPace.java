@@ -16,12 +16,14 @@ final class SiblingsPace {
 
   private record Asked(long nanos, long pauseNanos) {}
 
-  /// Whether they are asked for now.
-  synchronized boolean take(Message directory, long nowNanos) {
+  synchronized boolean due(Message directory, long nowNanos) {
     Asked last = asked.get(directory);
-    if (last != null && nowNanos - last.nanos() < last.pauseNanos()) {
-      return false;
-    }
+    return last == null || nowNanos - last.nanos() >= last.pauseNanos();
+  }
+
+  /// They were asked for, and the service has looked, since a name was missing.
+  synchronized void listed(Message directory, long nowNanos) {
+    Asked last = asked.get(directory);
     long pause =
         last != null && nowNanos - last.nanos() < 2 * PAUSE_NANOS_MAX
             ? 2 * last.pauseNanos()
@@ -30,6 +32,5 @@ final class SiblingsPace {
     if (asked.size() > DIRECTORIES_MAX) {
       asked.remove(asked.keySet().iterator().next());
     }
-    return true;
   }
 }

@@ -353,7 +353,7 @@ public final class DelegationTable {
     long now = nanoClock.getAsLong();
     for (Subject subject : wait.subjects) {
       awaited.computeIfPresent(subject, (same, count) -> count == 1 ? null : count - 1);
-      changes.touch(subject, now); // so that the command comes before the next grant
+      changes.givenBack(subject, now);
     }
     wait.resume.ifPresent(outside::execute);
   }

@@ -53,8 +53,16 @@ final class RecentChanges {
     touch(subject, nowNanos);
   }
 
+  /// Lets the command that has waited for it come before the next grant.
+  void givenBack(Subject subject, long nowNanos) {
+    touch(subject, nowNanos);
+    if (subject.siblings()) {
+      changed.put(subject, nowNanos + PARTIAL_REST_NANOS); // they need no rest otherwise
+    }
+  }
+
   /// Counts as changed now.
-  void touch(Subject subject, long nowNanos) {
+  private void touch(Subject subject, long nowNanos) {
     changed.remove(subject);
     changed.put(subject, nowNanos);
     Iterator<Long> oldest = changed.values().iterator();

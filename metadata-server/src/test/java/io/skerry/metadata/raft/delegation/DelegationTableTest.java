@@ -343,4 +343,19 @@ class DelegationTableTest {
     assertFalse(run(mkdir("d/new"), own).done);
     assertEquals(List.of(0, 1), List.of(alice.recalls.size(), bob.recalls.size()));
   }
+
+  @Test
+  void aCommandThatHasWaitedForAllNamesComesBeforeTheNextGrantOfThem() {
+    long lease = begin(1, alice);
+    InodeId directory = knowNames(lease).directory();
+    Tried waiting = run(mkdir("d/other"));
+    table.givenBack(lease, alice.recalls.getFirst());
+    assertTrue(waiting.resumed);
+    pass(Duration.ofMillis(1));
+    Set<Subject> names = Set.of(new Subject(Scene.NAMESPACE, directory.value()).asSiblings());
+    assertTrue(table.grant(lease, ADMIN_NAME, names, now).isEmpty());
+    assertTrue(run(mkdir("d/other")).done);
+    pass(Duration.ofMillis(1));
+    assertTrue(table.grant(lease, ADMIN_NAME, names, now).isPresent());
+  }
 }
