@@ -111,9 +111,11 @@ final class RowCache {
 
   /// Changes a row if it is here: who reads it now and then will do so again.
   void put(RowKey<?> key, byte[] value) {
+    // Not computeIfPresent: that looks without the lock first, and misses what is being put in.
     SHARED
         .asMap()
-        .computeIfPresent(new Place(this, key), (place, old) -> Kept.of(key.table(), value));
+        .compute(
+            new Place(this, key), (place, old) -> old == null ? null : Kept.of(key.table(), value));
   }
 
   /// Takes everything out; the database is closed.

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +112,31 @@ final class RowCacheTest {
     assertEquals(5, cache.settled());
     cache.begin(6);
     assertEquals(0, cache.settled());
+  }
+
+  /// A reader looks for the very row that the next entry makes.
+  @Test
+  void aRowThatIsPutInWhileItChangesDoesNotStayOld() throws Exception {
+    AtomicInteger made = new AtomicInteger();
+    int rows = 10 * ENTRIES;
+    Thread reader =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  for (int view = 0; view < rows; view = made.get()) {
+                    cache.decode(key(view + 1), null, view);
+                  }
+                });
+    int old = 0;
+    for (int index = 1; index <= rows; index++) {
+      byte[] value = stored(index, row(index, index));
+      cache.begin(index);
+      cache.put(key(index), value);
+      made.set(index);
+      old += index > 8 && known(cache, index - 8, index).equals(ABSENT) ? 1 : 0;
+    }
+    reader.join();
+    assertEquals(0, old);
   }
 
   /// One writer and several readers: entry N gives one row the value N.
