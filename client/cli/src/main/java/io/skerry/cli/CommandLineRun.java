@@ -26,6 +26,7 @@ public final class CommandLineRun {
     CommandLine line = table.commandLine(arguments);
     line.setOut(new PrintWriter(shell.terminal().out(), true, StandardCharsets.UTF_8));
     line.setUsageHelpWidth(WIDTH);
+    line.setExpandAtFiles(false); // names may begin with @
     line.setPosixClusteredShortOptionsAllowed(true);
     line.setAllowOptionsAsOptionParameters(false);
     line.setParameterExceptionHandler((failure, words) -> misused(failure));

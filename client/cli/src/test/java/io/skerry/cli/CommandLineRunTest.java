@@ -9,7 +9,9 @@ import io.skerry.cli.shell.Globals;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,6 +161,27 @@ class CommandLineRunTest {
     assertEquals(ExitCode.FAILED, run("--as", "bob", "ls", "/demo"));
     assertEquals(ExitCode.FAILED, run("ls", "/demo", "--as", "bob"));
     assertFalse(error().contains("Unknown option"), error());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"wipe", "start"})
+  void devLeavesTheKeysOfARealInstallationAlone(String verb) throws IOException {
+    Path key = Files.createDirectories(directory.resolve("etc/keys")).resolve("master.key");
+    Files.writeString(key, "the only one");
+    assertEquals(ExitCode.FAILED, run("dev", verb, "--dir", "etc"));
+    assertOneLine("was not made by skerry dev");
+    assertTrue(Files.exists(key));
+  }
+
+  @Test
+  void namesGiveATerminalNoOrders() {
+    String name = "a\033]52;b\007";
+    Terminal watched = new Terminal(out, err, true);
+    watched.line(name);
+    watched.error(name);
+    new Terminal(out, err, false).step(name);
+    assertEquals("a?]52;b?\n" + name + '\n', out.toString(StandardCharsets.UTF_8));
+    assertOneLine("a?]52;b?");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param mustExist no file is made: one that is not there is an error
 /// @param umask bits that a new file does not get, unless its directory has a default ACL
 /// @param seen the file must still be this one, with this content, at the first commit
+/// @param links whether a symbolic link that has the name leads to the file that is written
 public record CreateOptions(
     int mode,
     Existing existing,
@@ -20,7 +21,8 @@ public record CreateOptions(
     boolean allReceipts,
     boolean mustExist,
     int umask,
-    Optional<FileStatus> seen) {
+    Optional<FileStatus> seen,
+    Links links) {
   private static final int MODE = 0644;
 
   /// What becomes of a file that is there, and when a new one appears.
@@ -43,15 +45,15 @@ public record CreateOptions(
   /// Mode 0644, fails when the file exists.
   public static CreateOptions defaults() {
     return new CreateOptions(
-        MODE, Existing.REFUSED, Optional.empty(), false, false, 0, Optional.empty());
+        MODE, Existing.REFUSED, Optional.empty(), false, false, 0, Optional.empty(), Links.FOLLOW);
   }
 
   public CreateOptions withMode(int value) {
-    return new CreateOptions(value, existing, mtime, allReceipts, mustExist, umask, seen);
+    return new CreateOptions(value, existing, mtime, allReceipts, mustExist, umask, seen, links);
   }
 
   public CreateOptions withUmask(int value) {
-    return new CreateOptions(mode, existing, mtime, allReceipts, mustExist, value, seen);
+    return new CreateOptions(mode, existing, mtime, allReceipts, mustExist, value, seen, links);
   }
 
   public CreateOptions overwriting() {
@@ -62,7 +64,7 @@ public record CreateOptions(
   /// the first commit fails with VERSION_CONFLICT, and the file stays as the other writer left it.
   public CreateOptions replacing(FileStatus status) {
     return new CreateOptions(
-        mode, Existing.REPLACED, mtime, allReceipts, true, umask, Optional.of(status));
+        mode, Existing.REPLACED, mtime, allReceipts, true, umask, Optional.of(status), links);
   }
 
   /// Adds to an existing file, or makes a new one.
@@ -77,7 +79,13 @@ public record CreateOptions(
 
   /// Opens only what is there.
   public CreateOptions withoutCreating() {
-    return new CreateOptions(mode, existing, mtime, allReceipts, true, umask, seen);
+    return new CreateOptions(mode, existing, mtime, allReceipts, true, umask, seen, links);
+  }
+
+  /// A symbolic link that has the name is refused with SYMBOLIC_LINK_LOOP, as by `O_NOFOLLOW`.
+  public CreateOptions withoutFollowing() {
+    return new CreateOptions(
+        mode, existing, mtime, allReceipts, mustExist, umask, seen, Links.KEEP);
   }
 
   /// The file gets its name with its first content.
@@ -86,7 +94,7 @@ public record CreateOptions(
   }
 
   private CreateOptions with(Existing value) {
-    return new CreateOptions(mode, value, mtime, allReceipts, mustExist, umask, seen);
+    return new CreateOptions(mode, value, mtime, allReceipts, mustExist, umask, seen, links);
   }
 
   /// Whether a file that is there is opened.
@@ -99,10 +107,10 @@ public record CreateOptions(
 
   public CreateOptions withMtime(Instant value) {
     return new CreateOptions(
-        mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen);
+        mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen, links);
   }
 
   public CreateOptions withAllReceipts() {
-    return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen);
+    return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen, links);
   }
 }

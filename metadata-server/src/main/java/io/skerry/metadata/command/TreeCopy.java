@@ -137,7 +137,9 @@ final class TreeCopy {
             .mapToInt(Acl.Entry::rights)
             .findFirst()
             .orElse(7);
-    return new Mode(original.ownership().mode() & (~070 | group << 3), order.umask());
+    // The copy is the caller's: somebody else's program must not run with his rights.
+    int setId = original.type() == FileType.REGULAR ? 06000 : 0;
+    return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, order.umask());
   }
 
   private void date(Inode copy, Inode original) {

@@ -89,7 +89,8 @@ final class ModelClones {
   private ModelNode copy(CloneTree c, ModelNode node, ModelWalk.Spot place, long id) {
     boolean link = node.type == FileType.SYMBOLIC_LINK;
     int group = node.rights.getOrDefault("G", 7);
-    Mode mode = link ? Mode.of(0777) : new Mode(node.mode & (~070 | group << 3), c.umask());
+    int bits = node.type == FileType.REGULAR ? node.mode & 01777 : node.mode;
+    Mode mode = link ? Mode.of(0777) : new Mode(bits & (~070 | group << 3), c.umask());
     ModelNode made = tree.born(c.caller(), place, node.type, mode, id);
     made.text = node.text;
     return made;

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,12 +64,25 @@ public final class Connections {
     return open(List.of());
   }
 
-  private static Optional<String> named(List<RemotePath> paths) {
+  private Optional<String> named(List<RemotePath> paths) {
     List<String> names = paths.stream().flatMap(p -> p.cluster().stream()).distinct().toList();
     if (names.size() > 1) {
       throw Failure.usage("one command works in one cluster: " + String.join(", ", names));
     }
-    return names.stream().findFirst();
+    Optional<String> named = names.stream().findFirst();
+    if (named.isPresent() && paths.stream().anyMatch(path -> path.cluster().isEmpty())) {
+      requireSelected(named.get());
+    }
+    return named;
+  }
+
+  /// A path without a cluster must not come to mean another one because of a URI beside it.
+  private void requireSelected(String named) {
+    if (Collections.disjoint(
+        config(Optional.empty()).servers(), config(Optional.of(named)).servers())) {
+      throw Failure.usage(
+          "one command works in one cluster: paths that are no URIs do not mean " + named);
+    }
   }
 
   /// The order of precedence: the URI, `-C`, the environment, the local cluster, the file's

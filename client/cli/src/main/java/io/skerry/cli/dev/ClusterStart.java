@@ -119,6 +119,7 @@ public final class ClusterStart {
 
   private void make(LocalPlan plan) throws IOException {
     List<LocalNode> nodes = plan.nodes();
+    layout.begin();
     NodeFiles.createPrivateFolder(layout.folder().resolve("keys"));
     NodeFiles.createPrivateFolder(layout.folder().resolve("identities"));
     try {

@@ -34,6 +34,9 @@ public record LocalLayout(Path folder) {
           LocalFile.FILE,
           LocalFile.FILE + ".new");
 
+  /// There from before the first of those until the description is written.
+  private static final String BEGUN = "begun";
+
   private static final String DEFAULT_IDENTITY = "alice";
 
   /// What the file says.
@@ -101,11 +104,26 @@ public record LocalLayout(Path folder) {
             () -> Failure.of("no cluster in " + folder + "; make one with: skerry dev start"));
   }
 
+  /// Takes the folder for a new cluster.
+  void begin() throws IOException {
+    delete();
+    Files.createFile(folder.resolve(BEGUN));
+  }
+
   /// Deletes the cluster, whose servers must not run any more.
+  ///
+  /// @throws Failure if things with its names were made by somebody else, as `skerry init` does
   void delete() throws IOException {
+    Path begun = folder.resolve(BEGUN);
+    boolean ours = Files.exists(begun) || Files.exists(file());
     for (String name : OURS) {
-      delete(folder.resolve(name));
+      Path path = folder.resolve(name);
+      if (!ours && Files.exists(path)) {
+        throw Failure.of(path + " was not made by skerry dev, and stays; name another --dir");
+      }
+      delete(path);
     }
+    Files.deleteIfExists(begun);
   }
 
   /// Deletes a file or a whole tree.
@@ -170,5 +188,6 @@ public record LocalLayout(Path folder) {
     Path fresh = folder.resolve(LocalFile.FILE + ".new");
     Files.writeString(fresh, head + Yaml.text(values));
     Files.move(fresh, file(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.deleteIfExists(folder.resolve(BEGUN));
   }
 }

@@ -13,6 +13,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Does one thing to every path of a command line, as coreutils do: a path that fails costs one
 /// line on standard error and the exit code, not the other paths.
@@ -31,10 +32,16 @@ final class EachPath {
 
   /// Runs the action for each and answers the exit code.
   static int run(Shell shell, List<String> typed, Action action) {
-    List<RemotePath> paths = typed.stream().map(RemotePath::parse).toList();
+    return run(shell, typed, List.of(), action);
+  }
+
+  /// @param others the further paths of the command line, which must be in the same cluster
+  static int run(Shell shell, List<String> typed, List<String> others, Action action) {
+    List<RemotePath> all =
+        Stream.concat(typed.stream(), others.stream()).map(RemotePath::parse).toList();
     EachPath each = new EachPath(shell);
-    try (Skerry skerry = new Connections(shell).open(paths)) {
-      for (RemotePath path : paths) {
+    try (Skerry skerry = new Connections(shell).open(all)) {
+      for (RemotePath path : all.subList(0, typed.size())) {
         if (!each.one(skerry.files(), path, action)) {
           break;
         }

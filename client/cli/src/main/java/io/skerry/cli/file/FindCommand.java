@@ -93,7 +93,10 @@ public final class FindCommand implements Callable<Integer> {
           if (json) {
             found.add(StatusText.json(status));
           } else {
-            shell.terminal().out().print(status.path() + (nul ? '\0' : '\n'));
+            shell
+                .terminal()
+                .out()
+                .print(shell.terminal().shown(status.path()) + (nul ? '\0' : '\n'));
           }
         });
   }

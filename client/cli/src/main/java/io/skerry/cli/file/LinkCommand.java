@@ -50,7 +50,7 @@ public final class LinkCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return EachPath.run(shell, List.of(link), this::make);
+    return EachPath.run(shell, List.of(link), symbolic ? List.of() : List.of(target), this::make);
   }
 
   private void make(FileSystem files, RemotePath path) throws IOException {

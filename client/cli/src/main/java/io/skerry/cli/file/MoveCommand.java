@@ -71,7 +71,8 @@ public final class MoveCommand implements Callable<Integer> {
     if (exact && sources.size() > 1) {
       throw Failure.usage("mv: -T takes one source");
     }
-    return EachPath.run(shell, sources, (files, source) -> move(files, source, target));
+    return EachPath.run(
+        shell, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
   }
 
   private void move(FileSystem files, RemotePath source, RemotePath target) throws IOException {

@@ -75,7 +75,8 @@ public final class TrashRestore implements Callable<Integer> {
     if ((id != 0 || !to.isEmpty()) && paths.size() > 1) {
       throw Failure.usage("trash restore: --id and --to take one PATH");
     }
-    return EachPath.run(shell, paths, recursive ? this::restoreAll : this::restoreOne);
+    List<String> targets = to.isEmpty() ? List.of() : List.of(to);
+    return EachPath.run(shell, paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
   private Predicate<TrashedFile> wanted() {

@@ -33,8 +33,24 @@ public final class Terminal {
 
   /// One line of data.
   public void line(String text) {
-    out.print(text);
+    out.print(shown(text));
     out.print('\n');
+  }
+
+  /// Text as it may be written. Names are chosen by others, and their control characters would be
+  /// orders to a terminal; programs get them as they are.
+  public String shown(String text) {
+    return interactive ? harmless(text) : text;
+  }
+
+  private static String harmless(String text) {
+    char[] signs = text.toCharArray();
+    for (int i = 0; i < signs.length; i++) {
+      if (Character.isISOControl(signs[i]) && signs[i] != '\n' && signs[i] != '\t') {
+        signs[i] = '?';
+      }
+    }
+    return new String(signs);
   }
 
   /// One line that should be seen at once, such as a step of a longer job.
@@ -51,14 +67,14 @@ public final class Terminal {
   /// One line about something that went wrong, in the form `skerry: what`.
   public void error(String text) {
     flush();
-    err.print("skerry: " + text.replace('\n', ' ').replace('\r', ' ') + '\n');
+    err.print("skerry: " + harmless(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
     err.flush();
   }
 
   /// One line of progress that is not data.
   public void note(String text) {
     flush();
-    err.print(text + '\n');
+    err.print(harmless(text) + '\n');
     err.flush();
   }
 

@@ -8,19 +8,28 @@ import io.skerry.proto.types.Name;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Copies files and trees of a cluster to the local disk. A file appears under its name only when
 /// it is complete.
 final class Download {
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final int OWNER_ALL = 0700;
+
+  // Nobody else gets at what is being made; it has its own mode when it is complete.
+  private static final FileAttribute<?> PRIVATE_FILE = permissions("rw-------");
+  private static final FileAttribute<?> PRIVATE_DIRECTORY = permissions("rwx------");
+  private static final Set<StandardOpenOption> NEW =
+      Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
   private final Job job;
   private final FileSystem files;
@@ -28,6 +37,10 @@ final class Download {
   Download(Job job, FileSystem files) {
     this.job = job;
     this.files = files;
+  }
+
+  private static FileAttribute<?> permissions(String text) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
   /// Copies one source, whatever it is, to exactly this path.
@@ -68,12 +81,12 @@ final class Download {
   }
 
   private void makeDirectory(FileStatus source, Path target) throws IOException {
-    if (Files.isDirectory(target)) {
+    // A link may be one that was fetched before, and lead wherever its maker wants.
+    if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
     int mode = files.attributes().modeAlone(source);
-    Files.createDirectory(target);
-    Files.setAttribute(target, "unix:mode", mode | OWNER_ALL);
+    Files.createDirectory(target, PRIVATE_DIRECTORY);
     job.atEnd(() -> LocalEntry.set(target, mode, source.mtime(), false));
   }
 
@@ -97,10 +110,11 @@ final class Download {
         InputStream in = reader.stream()) {
       FileStatus opened = reader.status();
       try (OutputStream out =
-          Files.newOutputStream(fresh, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+          Channels.newOutputStream(Files.newByteChannel(fresh, NEW, PRIVATE_FILE))) {
         pump(opened, in, out);
       }
-      LocalEntry.set(fresh, files.attributes().modeAlone(opened), opened.mtime(), false);
+      int mode = NewFile.mode(files.attributes().modeAlone(opened));
+      LocalEntry.set(fresh, mode, opened.mtime(), false);
       Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(fresh);

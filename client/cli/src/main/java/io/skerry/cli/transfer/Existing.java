@@ -18,6 +18,25 @@ final class Existing {
         ErrorCode.ALREADY_EXISTS, path, path + ": File exists (use -f to replace it)");
   }
 
+  /// Makes what cannot be written over: a link, a special file, a clone.
+  ///
+  /// @param force whether what has the name is removed
+  static void replace(FileSystem files, RemotePath target, boolean force, Job.Step make)
+      throws IOException {
+    try {
+      make.run();
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+        throw e;
+      }
+      if (!force) {
+        throw refused(target.path());
+      }
+      files.delete(target.path());
+      make.run();
+    }
+  }
+
   /// The status, if there is something.
   static Optional<FileStatus> status(FileSystem files, RemotePath path) throws IOException {
     try {

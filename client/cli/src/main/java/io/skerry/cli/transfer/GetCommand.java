@@ -20,8 +20,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     header = "Fetch files and directories to the local disk.",
-    description =
-        "Names, modes, times and symbolic links are kept. A file appears only when it is complete.",
+    description = {
+      "Names, modes, times and symbolic links are kept. A file appears only when it is complete.",
+      "Files lose set-id bits, and no link below TARGET is followed."
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry get /demo/report.pdf                 into the current directory",

@@ -15,10 +15,19 @@ record NewFile(FileSystem files, RemotePath target, CreateOptions options) {
   /// More than that is not sent before it is known that the name is free.
   private static final long SMALL_BYTES = 1 << 20;
 
+  private static final int SET_ID = 06000;
+
+  /// The mode of a copy. It belongs to whoever makes it, so with set-id bits somebody else's
+  /// program would run with his rights.
+  static int mode(int original) {
+    return original & ~SET_ID;
+  }
+
   static CreateOptions options(long size, boolean force) {
     CreateOptions options = CreateOptions.defaults();
     if (force) {
-      return options.overwriting();
+      // Others may have put a link there, to a file that only the caller may write.
+      return options.overwriting().withoutFollowing();
     }
     return size <= SMALL_BYTES ? options.appearingAtCommit() : options;
   }
@@ -29,7 +38,7 @@ record NewFile(FileSystem files, RemotePath target, CreateOptions options) {
   /// @return bytes written
   long write(InputStream in, byte[] buffer, LongConsumer moved) throws IOException {
     try {
-      FileWriter writer = files.create(target.path(), options);
+      FileWriter writer = open();
       long total = 0;
       try {
         for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
@@ -45,6 +54,19 @@ record NewFile(FileSystem files, RemotePath target, CreateOptions options) {
       return total;
     } catch (SkerryException e) {
       throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.path()) : e;
+    }
+  }
+
+  /// A symbolic link is replaced, like any file that is there.
+  private FileWriter open() throws SkerryException {
+    try {
+      return files.create(target.path(), options);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.SYMBOLIC_LINK_LOOP || !options.mayExist()) {
+        throw e;
+      }
+      files.delete(target.path());
+      return files.create(target.path(), options);
     }
   }
 }

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Names, modes, times and symbolic links are kept. TARGET follows the rules of cp: into it"
           + " when it is a directory, else as it.",
+      "Files lose set-id bits. With -f a symbolic link that has the name is replaced, not followed.",
       "SOURCE - is standard input; then TARGET names the file.",
     },
     footerHeading = "%nExamples:%n",
@@ -95,6 +96,8 @@ public final class PutCommand implements Callable<Integer> {
     if (into && name.isEmpty()) {
       throw Failure.of(typed + ": has no name to store it under; name the target");
     }
-    upload.copy(source, into ? target.child(name) : target);
+    // With a slash at its end, a link means the directory that it leads to.
+    boolean through = contentOnly || typed.endsWith("/");
+    upload.copy(through ? source.toRealPath() : source, into ? target.child(name) : target);
   }
 }

@@ -106,29 +106,36 @@ final class RemoteCopy {
         });
   }
 
-  private void link(FileStatus source, RemotePath target) throws IOException {
-    try {
-      files.createSymbolicLink(target.path(), source.linkTarget().orElse(""));
-    } catch (SkerryException e) {
-      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.path()) : e;
+  private void make(FileStatus source, RemotePath target, Job.Step make) throws IOException {
+    boolean force = job.options().force();
+    // By another way the target may be the source itself, which must not make room for its copy.
+    if (force && same(source, target)) {
+      throw Failure.of(source.path() + " and " + target + " are the same file");
     }
+    Existing.replace(files, target, force, make);
+  }
+
+  private boolean same(FileStatus source, RemotePath target) throws IOException {
+    return source.path().startsWith('/' + target.names().getFirst() + '/')
+        && Existing.status(files, target).filter(it -> it.inode() == source.inode()).isPresent();
+  }
+
+  private void link(FileStatus source, RemotePath target) throws IOException {
+    String to = source.linkTarget().orElse("");
+    make(source, target, () -> files.createSymbolicLink(target.path(), to));
   }
 
   private void special(FileStatus source, RemotePath target) throws IOException {
     int mode = files.attributes().modeAlone(source);
-    try {
-      files.createSpecial(target.path(), source.type(), mode, source.device());
-    } catch (SkerryException e) {
-      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.path()) : e;
-    }
+    make(
+        source,
+        target,
+        () -> files.createSpecial(target.path(), source.type(), mode, source.device()));
   }
 
   private void share(FileStatus source, RemotePath target) throws IOException {
-    try {
-      files.cloneFile(source.path(), target.path(), files.attributes().modeAlone(source));
-    } catch (SkerryException e) {
-      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.path()) : e;
-    }
+    int mode = NewFile.mode(files.attributes().modeAlone(source));
+    make(source, target, () -> files.cloneFile(source.path(), target.path(), mode));
     if (preserve) {
       files.setTimes(target.path(), Optional.empty(), Optional.of(source.mtime()));
     }
@@ -141,7 +148,7 @@ final class RemoteCopy {
     }
     CreateOptions options =
         NewFile.options(source.size(), job.options().force())
-            .withMode(files.attributes().modeAlone(source));
+            .withMode(NewFile.mode(files.attributes().modeAlone(source)));
     if (preserve) {
       options = options.withMtime(source.mtime());
     }

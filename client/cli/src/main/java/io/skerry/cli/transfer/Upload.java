@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -89,18 +90,8 @@ final class Upload {
 
   private void link(LocalEntry entry, RemotePath target) throws IOException {
     String to = Files.readSymbolicLink(entry.path()).toString();
-    try {
-      files.createSymbolicLink(target.path(), to);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
-        throw e;
-      }
-      if (!job.options().force()) {
-        throw Existing.refused(target.path());
-      }
-      files.delete(target.path());
-      files.createSymbolicLink(target.path(), to);
-    }
+    Existing.replace(
+        files, target, job.options().force(), () -> files.createSymbolicLink(target.path(), to));
     files.setTimes(target.path(), Optional.empty(), Optional.of(entry.mtime()));
   }
 
@@ -120,10 +111,10 @@ final class Upload {
   private void file(LocalEntry entry, RemotePath target) throws IOException {
     CreateOptions fresh =
         NewFile.options(entry.size(), job.options().force())
-            .withMode(entry.mode())
+            .withMode(NewFile.mode(entry.mode()))
             .withMtime(entry.mtime());
     byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, entry.size() + 1)];
-    try (InputStream in = Files.newInputStream(entry.path())) {
+    try (InputStream in = Files.newInputStream(entry.path(), LinkOption.NOFOLLOW_LINKS)) {
       long read = store(in, buffer, target, fresh);
       checkUnchanged(entry, read);
     }

@@ -23,7 +23,7 @@ record WriterOpening(MetadataCalls calls, SpareChunks spares) {
   /// Makes the file, or opens the one that is there if the options allow it.
   WriteHandle open(RemotePath path, CreateOptions options) throws SkerryException {
     if (options.mustExist() && options.mayExist()) {
-      return reopen(path);
+      return reopen(path, options.links());
     }
     for (int attempt = 1; ; attempt++) {
       try {
@@ -34,7 +34,7 @@ record WriterOpening(MetadataCalls calls, SpareChunks spares) {
         }
       }
       try {
-        return reopen(path);
+        return reopen(path, options.links());
       } catch (SkerryException e) {
         // Somebody deleted it in between.
         if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == ATTEMPTS) {
@@ -51,7 +51,7 @@ record WriterOpening(MetadataCalls calls, SpareChunks spares) {
         (id, chunks) ->
             CreateFileRequest.newBuilder()
                 .setId(id)
-                .setFile(path.reference(options.mayExist() ? Links.FOLLOW : Links.KEEP))
+                .setFile(path.reference(options.mayExist() ? options.links() : Links.KEEP))
                 .setMode(options.mode())
                 .setUmask(options.umask())
                 .setChunks(chunks)
@@ -59,14 +59,14 @@ record WriterOpening(MetadataCalls calls, SpareChunks spares) {
         /* created= */ true);
   }
 
-  private WriteHandle reopen(RemotePath path) throws SkerryException {
+  private WriteHandle reopen(RemotePath path, Links links) throws SkerryException {
     return begin(
         path,
         NamespaceServiceGrpc.getOpenForWriteMethod(),
         (id, chunks) ->
             OpenForWriteRequest.newBuilder()
                 .setId(id)
-                .setFile(path.reference(Links.FOLLOW))
+                .setFile(path.reference(links))
                 .setChunks(chunks)
                 .build(),
         /* created= */ false);
