@@ -87,7 +87,14 @@ final class Replicas {
   }
 
   private GroupReplica open(MetadataGroup group) {
-    return GroupReplica.start(settings(group.number(), firstVoters(group)), transport);
+    Foundings foundings = new Foundings(config);
+    int number = group.number();
+    List<String> voters = foundings.has(number) ? List.of() : firstVoters(group);
+    GroupReplica replica = GroupReplica.start(settings(number, voters), transport);
+    if (voters.size() == 1) {
+      foundings.noteOnceBegun(replica);
+    }
+    return replica;
   }
 
   /// None where this server is none of them: it waits until a leader takes it in.
