@@ -163,7 +163,8 @@ public final class NodeTasks {
   }
 
   /// Members that may hold a chunk: those that are up before the others, and those that surely have
-  /// it first; of these, those at the site of who owes it.
+  /// it first; of these, those at the site of who owes it. Equal ones take turns from chunk to
+  /// chunk.
   private static List<Integer> sources(StateReader state, Debt debt, PlacementGroup group) {
     List<Integer> deleting =
         state.get(Garbage.key(debt.chunk())).map(Garbage::nodes).orElse(List.of());
@@ -175,9 +176,15 @@ public final class NodeTasks {
                 .thenComparing(member -> member.state() == State.FILLING)
                 .thenComparing(
                     member -> !site(state, member.node()).equals(site(state, debt.node())))
-                .thenComparing(Member::state))
+                .thenComparing(Member::state)
+                .thenComparingLong(member -> turn(debt, group, member)))
         .map(Member::node)
         .toList();
+  }
+
+  private static long turn(Debt debt, PlacementGroup group, Member member) {
+    int members = group.members().size();
+    return Math.floorMod(debt.chunk().low() + group.members().indexOf(member), members);
   }
 
   private static Optional<String> site(StateReader state, int node) {

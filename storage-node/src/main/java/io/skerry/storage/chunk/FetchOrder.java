@@ -29,6 +29,11 @@ public record FetchOrder(
     this(key, epoch, length, checksum, replace, sources, Optional.empty());
   }
 
+  /// The same for a node whose copy is not good.
+  public FetchOrder replacing() {
+    return new FetchOrder(key, epoch, length, checksum, true, sources, rebuild);
+  }
+
   /// Fragments of the same chunk, of which as many as there are of data make the wanted one.
   public record Rebuild(Coding coding, int wanted, List<Fragment> fragments) {
     public Rebuild {

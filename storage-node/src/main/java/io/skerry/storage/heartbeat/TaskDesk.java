@@ -1,5 +1,7 @@
 package io.skerry.storage.heartbeat;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -10,6 +12,7 @@ import io.skerry.storage.chunk.Space;
 import io.skerry.storage.scrub.DamagedCopies;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +29,10 @@ import org.slf4j.LoggerFactory;
 /// repeats every instruction until it is told the result.
 public final class TaskDesk implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskDesk.class);
-  private static final int FETCH_THREADS = 2;
+
+  /// Each waits for two syncs of every chunk, and receives nothing meanwhile.
+  private static final int FETCH_THREADS = 4;
+
   private static final int FETCHES_WAITING_MAX = 256;
   private static final int DELETES_WAITING_MAX = 4_096;
 
@@ -46,6 +52,9 @@ public final class TaskDesk implements AutoCloseable {
   private final ThreadPoolExecutor deletes = pool("delete", 1, DELETES_WAITING_MAX);
   private final Semaphore atDisk = new Semaphore(DELETES_AT_DISK_MAX);
   private final Set<ChunkId> underWay = ConcurrentHashMap.newKeySet();
+
+  /// The last word on fetches that wait: sources die and capabilities end meanwhile.
+  private final Map<ChunkId, FetchOrder> waiting = new ConcurrentHashMap<>();
 
   public TaskDesk(
       ChunkStore store,
@@ -83,20 +92,32 @@ public final class TaskDesk implements AutoCloseable {
   /// Fetches a chunk; its receipt is in the results when it is here. Nothing can be done for a
   /// damaged copy while nobody has a good one.
   void fetch(FetchOrder order, TaskResults results) {
-    if (order.replace() && order.sources().isEmpty() && damaged.known(order.key())) {
+    boolean nowhere = order.sources().isEmpty() && order.rebuild().isEmpty();
+    if (order.replace() && nowhere && damaged.known(order.key())) {
       return;
     }
-    begin(fetches, order.key(), () -> runFetch(order, results));
+    ChunkId chunk = order.key().chunk();
+    if (waiting.replace(chunk, order) != null || underWay.contains(chunk)) {
+      return;
+    }
+    waiting.put(chunk, order);
+    Runnable task = () -> runFetch(requireNonNullElse(waiting.remove(chunk), order), results);
+    if (!begin(fetches, order.key(), task)) {
+      waiting.remove(chunk);
+    }
   }
 
-  private void begin(ThreadPoolExecutor pool, ChunkKey key, Runnable task) {
+  /// @return whether the task will run
+  private boolean begin(ThreadPoolExecutor pool, ChunkKey key, Runnable task) {
     if (!underWay.add(key.chunk())) {
-      return;
+      return false;
     }
     try {
       pool.execute(task);
+      return true;
     } catch (RejectedExecutionException e) {
       underWay.remove(key.chunk()); // full or stopping: the instruction comes again
+      return false;
     }
   }
 
@@ -129,7 +150,9 @@ public final class TaskDesk implements AutoCloseable {
 
   private void runFetch(FetchOrder order, TaskResults results) {
     try {
-      space.get().require();
+      if (!fetcher.occupied(order)) {
+        space.get().require(); // what is here is confirmed or replaced on a full disk, too
+      }
       ChunkRecord chunk = fetcher.fetch(order);
       damaged.gone(order.key());
       membership

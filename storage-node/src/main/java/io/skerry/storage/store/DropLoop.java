@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /// Removes the blocks of bulk chunks that have no row any more. Each chunk is a file of its own,
 /// which is dropped whole: no tombstone, no compaction. One thread takes all that wait, so that
@@ -42,13 +43,20 @@ final class DropLoop implements AutoCloseable {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  /// Whether a file holds blocks of the chunk.
+  /// Whether a file may hold blocks of the chunk. Looking for them opens the file of the next
+  /// chunk, whose damage is neither this one's nor the disk's.
   static boolean present(ChunkDatabase.Handles handles, ChunkKey key) throws RocksDBException {
     try (var blocks = handles.db().newIterator(handles.bulk())) {
       blocks.seek(ChunkKeys.block(key, 0));
       blocks.status();
       return blocks.isValid()
           && Arrays.compareUnsigned(blocks.key(), ChunkKeys.behindLastBlock(key)) < 0;
+    } catch (RocksDBException e) {
+      Status.Code code = e.getStatus() == null ? Status.Code.Undefined : e.getStatus().getCode();
+      if (code != Status.Code.Corruption && code != Status.Code.IOError) {
+        throw e;
+      }
+      return true;
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,8 @@ public final class ChunkFetcher {
   /// The chunk, durable on this node.
   ///
   /// @throws ChunkRefusedException if no source delivers it
-  public ChunkRecord fetch(FetchOrder order) {
+  public ChunkRecord fetch(FetchOrder given) {
+    FetchOrder order = holdsOther(given) ? given.replacing() : given;
     Optional<ChunkRecord> good = order.replace() ? undamaged(order) : present(order);
     if (good.isPresent()) {
       return good.get();
@@ -84,12 +86,15 @@ public final class ChunkFetcher {
         ErrorCode.CHUNK_NOT_FOUND, "no source delivered " + order.key() + ": " + reasons);
   }
 
+  /// Whether what is here is not what was committed: a writer may send each member other bytes.
+  /// Nobody else would ever tell, since what a node owes is not compared.
+  private boolean holdsOther(FetchOrder order) {
+    return holds(order, chunk -> !chunk.same(order.length(), order.checksum()));
+  }
+
   private Optional<ChunkRecord> present(FetchOrder order) {
-    Optional<ChunkRecord> present = store.find(order.key());
-    if (present.filter(chunk -> !chunk.same(order.length(), order.checksum())).isPresent()) {
-      throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, order.key() + " is here already with other content");
-    }
+    Optional<ChunkRecord> present =
+        store.find(order.key()).filter(chunk -> chunk.same(order.length(), order.checksum()));
     if (present.isPresent() && damaged.known(order.key())) {
       // The leader is being told, and will order a replacement.
       throw new ChunkRefusedException(
@@ -117,9 +122,15 @@ public final class ChunkFetcher {
     }
   }
 
-  private boolean occupied(FetchOrder order) {
+  /// Whether anything is stored under the order's key, good or not.
+  public boolean occupied(FetchOrder order) {
+    return holds(order, chunk -> true);
+  }
+
+  /// True, too, if what is here cannot be read.
+  private boolean holds(FetchOrder order, Predicate<ChunkRecord> such) {
     try {
-      return store.find(order.key()).isPresent();
+      return store.find(order.key()).filter(such).isPresent();
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
         throw e;

@@ -238,6 +238,22 @@ final class MembershipTest {
   }
 
   @Test
+  void whatAWriterHasSentInsteadOfTheCommittedChunkIsReplaced() throws Exception {
+    NodeFolder s1 = folder("s1");
+    NodeFolder s2 = folder("s2");
+    run(s1);
+    run(s2);
+    SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
+    alice(s1).write(alices("s1", chunk(1), ChunkOperation.WRITE), content);
+    alice(s2)
+        .write(alices("s2", chunk(1), ChunkOperation.WRITE), SealedChunk.random(2, 999, BLOCK));
+    metadata.instructFetch("s2", fetch(chunk(1), content, s1));
+    await().atMost(SOON).until(() -> receipt(chunk(1)).isPresent());
+    assertEquals(
+        content.blocks(), alice(s2).read(alices("s2", chunk(1), ChunkOperation.READ), 0, 0));
+  }
+
+  @Test
   void aFetchThatDoesNotDeliverWhatItSaysIsReportedAsFailed() throws Exception {
     NodeFolder s1 = folder("s1");
     NodeFolder s2 = folder("s2");

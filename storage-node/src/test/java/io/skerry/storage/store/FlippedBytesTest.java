@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,12 +53,26 @@ final class FlippedBytesTest {
     survives(LARGE);
   }
 
+  @Test
+  void aChunkBesideADamagedOneIsDeleted() throws Exception {
+    try (DataDirectory data = open()) {
+      LARGE.storeIn(data.store(), key(1));
+      SealedChunk.random(3, 21 * BLOCK, BLOCK).storeIn(data.store(), key(2));
+    }
+    flipInLargestTable(length -> 100); // in the first block, which a search for any key reads
+    try (DataDirectory data = open()) {
+      data.store().delete(key(1)).join();
+      data.store().delete(key(0)).join();
+      assertEquals(List.of(key(2)), damaged(data.store()));
+    }
+  }
+
   private void survives(SealedChunk content) throws Exception {
     try (DataDirectory data = open()) {
       IntStream.range(0, CHUNKS).forEach(i -> content.storeIn(data.store(), key(i)));
       flush(data.store());
     }
-    flipInLargestTable();
+    flipInLargestTable(length -> length / 2);
     try (DataDirectory data = open()) {
       RocksChunkStore store = data.store();
       List<ChunkKey> damaged = damaged(store);
@@ -120,7 +135,7 @@ final class FlippedBytesTest {
                 });
   }
 
-  private void flipInLargestTable() throws IOException {
+  private void flipInLargestTable(LongUnaryOperator where) throws IOException {
     Path table;
     try (Stream<Path> files = Files.list(folder.resolve("data/chunks"))) {
       table =
@@ -130,7 +145,7 @@ final class FlippedBytesTest {
               .orElseThrow();
     }
     try (RandomAccessFile bytes = new RandomAccessFile(table.toFile(), "rw")) {
-      long position = bytes.length() / 2;
+      long position = where.applyAsLong(bytes.length());
       bytes.seek(position);
       int value = bytes.read();
       bytes.seek(position);
