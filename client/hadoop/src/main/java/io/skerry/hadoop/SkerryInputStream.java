@@ -31,6 +31,8 @@ final class SkerryInputStream extends FSInputStream
         CanUnbuffer,
         StreamCapabilities,
         IOStatisticsSource {
+  private static final int PIECE_BYTES = 1 << 20;
+
   private final ClusterFileSystem owner;
   private final FileReader reader;
   private final ReadCursor cursor;
@@ -126,7 +128,7 @@ final class SkerryInputStream extends FSInputStream
       target.position(target.position() + Math.max(0, count));
       return count;
     }
-    byte[] piece = new byte[(int) Math.min(target.remaining(), Math.max(1, left(position)))];
+    byte[] piece = piece(position, target);
     int count = read(piece, 0, piece.length);
     target.put(piece, 0, Math.max(0, count));
     return count;
@@ -134,6 +136,12 @@ final class SkerryInputStream extends FSInputStream
 
   private long left(long from) {
     return Math.max(0, reader.size() - from);
+  }
+
+  /// For bytes on their way into a buffer outside the heap, which may be larger than the heap.
+  private byte[] piece(long from, ByteBuffer target) {
+    long left = Math.max(1, Math.min(PIECE_BYTES, left(from)));
+    return new byte[(int) Math.min(target.remaining(), left)];
   }
 
   @Override
@@ -148,13 +156,17 @@ final class SkerryInputStream extends FSInputStream
       target.position(target.position() + Math.max(0, count));
       return count;
     }
-    byte[] piece = new byte[(int) Math.min(target.remaining(), left(from))];
-    if (piece.length == 0) {
-      return target.hasRemaining() ? -1 : 0;
+    byte[] piece = piece(from, target);
+    int total = 0;
+    while (target.hasRemaining()) {
+      int count = read(from + total, piece, 0, Math.min(piece.length, target.remaining()));
+      if (count < 0) {
+        return total == 0 ? -1 : total;
+      }
+      target.put(piece, 0, count);
+      total += count;
     }
-    int count = read(from, piece, 0, piece.length);
-    target.put(piece, 0, Math.max(0, count));
-    return count;
+    return total;
   }
 
   @Override

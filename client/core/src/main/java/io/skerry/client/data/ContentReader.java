@@ -258,8 +258,19 @@ public final class ContentReader {
         return page;
       }
     }
-    ExtentPage loaded = load(position);
+    // One whose grants are old is loaded again as it was, lest others push its beginning out.
+    long from =
+        pages.stream()
+            .filter(page -> page.reaches(position))
+            .mapToLong(ExtentPage::from)
+            .findFirst()
+            .orElse(position);
+    ExtentPage loaded = load(from);
     keep(loaded);
+    if (!loaded.reaches(position)) {
+      loaded = load(position);
+      keep(loaded);
+    }
     return loaded;
   }
 
@@ -350,9 +361,13 @@ public final class ContentReader {
 
   void usable() throws SkerryException {
     if (closed) {
-      throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
+      throw closedFile();
     }
+  }
+
+  SkerryException closedFile() {
+    return new SkerryException(
+        ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
   }
 
   /// Ends reads that are under way.

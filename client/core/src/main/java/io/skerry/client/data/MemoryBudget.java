@@ -15,12 +15,14 @@ public final class MemoryBudget {
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
   private final Semaphore units;
+  private final Semaphore unitsAhead;
   private final long bytes;
   private volatile long chunkEndedAt = System.nanoTime();
 
   public MemoryBudget(long bytes) {
     this.bytes = bytes;
     this.units = new Semaphore((int) Math.min(Integer.MAX_VALUE, bytes / UNIT), true);
+    this.unitsAhead = new Semaphore(units.availablePermits() / 2);
   }
 
   long bytes() {
@@ -29,6 +31,24 @@ public final class MemoryBudget {
 
   boolean tryTake(long wanted) {
     return units.tryAcquire(units(wanted));
+  }
+
+  /// Takes bytes for reading ahead. Streams that pause keep theirs, so all of them together get
+  /// half at most: a chunk that is written fits into the other half.
+  boolean tryTakeAhead(long wanted) {
+    if (!unitsAhead.tryAcquire(units(wanted))) {
+      return false;
+    }
+    if (tryTake(wanted)) {
+      return true;
+    }
+    unitsAhead.release(units(wanted));
+    return false;
+  }
+
+  void giveBackAhead(long taken) {
+    giveBack(taken);
+    unitsAhead.release(units(taken));
   }
 
   /// Waits for so many bytes while others go on storing their chunks.

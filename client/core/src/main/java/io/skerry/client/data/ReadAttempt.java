@@ -115,9 +115,10 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   /// too long.
   ///
   /// @param since when somebody began to wait for the range, as of System.nanoTime()
-  long giveUpAfter(long since) {
+  /// @param better whether there is a member that nobody suspects; if not, a slow one is the best
+  long giveUpAfter(long since, boolean better) {
     synchronized (lock) {
-      long patience = nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
+      long patience = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
       long left = patience - silence(since, patience);
       if (left <= 0) {
         fail("sent nothing for " + TimeUnit.NANOSECONDS.toSeconds(patience) + " s", true);

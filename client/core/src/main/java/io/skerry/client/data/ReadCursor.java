@@ -2,6 +2,7 @@ package io.skerry.client.data;
 
 import io.skerry.client.SkerryException;
 import java.io.InputStream;
+import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -12,7 +13,11 @@ public final class ReadCursor extends InputStream {
   /// A range is held sealed and open at the same time.
   private static final long RESERVED = 2L * FileRange.BYTES_MAX;
 
+  /// For streams that nobody closes.
+  private static final Cleaner CLEANER = Cleaner.create();
+
   private final ContentReader reader;
+  private final Cleaner.Cleanable cleaning;
 
   /// Guards itself: closing waits for no read.
   private final Deque<Ahead> ahead = new ArrayDeque<>();
@@ -29,6 +34,7 @@ public final class ReadCursor extends InputStream {
   ReadCursor(ContentReader reader, long from) {
     this.reader = reader;
     this.planned = from;
+    this.cleaning = CLEANER.register(this, new Drop(ahead, reader.context().budget()));
   }
 
   /// A range under way, and what it took from the memory budget.
@@ -66,6 +72,9 @@ public final class ReadCursor extends InputStream {
     fetchAhead();
     Ahead next;
     synchronized (ahead) {
+      if (closed) {
+        throw reader.closedFile(); // it must not look like the end
+      }
       if (ahead.isEmpty()) {
         return false;
       }
@@ -79,7 +88,7 @@ public final class ReadCursor extends InputStream {
       current = Optional.of(reader.await(next.fetch()));
       came = true;
     } finally {
-      reader.context().budget().giveBack(next.reserved());
+      reader.context().budget().giveBackAhead(next.reserved());
       if (!came) {
         drop();
         planned = next.fetch().range().position(); // whoever tries again gets this one
@@ -95,7 +104,7 @@ public final class ReadCursor extends InputStream {
     long size = reader.status().size();
     while (planned < size && waiting() < Math.max(1, depth)) {
       long reserved = waiting() == 0 ? 0 : RESERVED;
-      if (reserved > 0 && !reader.context().budget().tryTake(reserved)) {
+      if (reserved > 0 && !reader.context().budget().tryTakeAhead(reserved)) {
         return;
       }
       try {
@@ -105,12 +114,11 @@ public final class ReadCursor extends InputStream {
           ahead.add(new Ahead(fetch, reserved));
         }
       } catch (SkerryException e) {
-        reader.context().budget().giveBack(reserved);
+        reader.context().budget().giveBackAhead(reserved);
         throw e;
       }
       if (closed) {
         drop();
-        reader.usable();
         return;
       }
     }
@@ -130,17 +138,25 @@ public final class ReadCursor extends InputStream {
   @Override
   public void close() {
     closed = true;
-    drop();
+    cleaning.clean();
     reader.forget(this);
   }
 
   private void drop() {
-    synchronized (ahead) {
-      for (Ahead next : ahead) {
-        next.fetch().cancel();
-        reader.context().budget().giveBack(next.reserved());
+    new Drop(ahead, reader.context().budget()).run();
+  }
+
+  /// Gives up what is under way; knows neither the stream nor its reader.
+  private record Drop(Deque<Ahead> ahead, MemoryBudget budget) implements Runnable {
+    @Override
+    public void run() {
+      synchronized (ahead) {
+        for (Ahead next : ahead) {
+          next.fetch().cancel();
+          budget.giveBackAhead(next.reserved());
+        }
+        ahead.clear();
       }
-      ahead.clear();
     }
   }
 }

@@ -114,7 +114,10 @@ final class ReadRace {
   }
 
   private void await(long since, boolean alone) throws InterruptedException {
-    long left = running.stream().mapToLong(each -> each.giveUpAfter(since)).min().orElseThrow();
+    boolean better =
+        alone || request.members().stream().anyMatch(it -> it.up() && !nodes.suspect(it.node()));
+    long left =
+        running.stream().mapToLong(each -> each.giveUpAfter(since, better)).min().orElseThrow();
     if (alone || order.hasNext()) {
       long quiet = quietFor(since);
       left = Math.min(left, quiet > 0 ? quiet : HEDGE_AGAIN_NANOS);

@@ -12,48 +12,48 @@ final class Pieces {
 
   private Pieces() {}
 
-  /// Reads what the stream has, up to the room in the buffer.
+  /// Reads the next bytes into an array.
+  private interface Source {
+    /// @param done bytes that came before
+    int read(int done, byte[] bytes, int offset, int length) throws IOException;
+  }
+
+  /// Fills the buffer as far as the stream goes.
   ///
   /// @return -1 at the end
-  static int fill(InputStream in, ByteBuffer target) throws IOException {
-    int wanted = Math.min(BYTES, target.remaining());
-    if (target.hasArray()) {
-      int count = in.read(target.array(), target.arrayOffset() + target.position(), wanted);
-      target.position(target.position() + Math.max(0, count));
-      return count;
-    }
-    byte[] piece = new byte[wanted];
-    int count = in.read(piece, 0, wanted);
-    target.put(piece, 0, Math.max(0, count));
-    return count;
+  static int read(InputStream in, ByteBuffer target) throws IOException {
+    return fill((done, bytes, offset, length) -> in.read(bytes, offset, length), target);
   }
 
   /// Fills the buffer from a position on, as far as the content goes.
   ///
   /// @return -1 at the end
   static int read(Content content, ByteBuffer target, long from) throws IOException {
+    return fill(
+        (done, bytes, offset, length) -> content.read(from + done, bytes, offset, length), target);
+  }
+
+  /// The buffer's position moves only when all is well: who tries again gets nothing twice.
+  private static int fill(Source source, ByteBuffer target) throws IOException {
+    int wanted = target.remaining();
+    byte[] piece = new byte[target.hasArray() ? 0 : Math.min(BYTES, wanted)];
     int total = 0;
-    while (target.hasRemaining()) {
-      int count = readPiece(content, target, from + total);
+    while (total < wanted) {
+      int at = target.position() + total;
+      int count =
+          target.hasArray()
+              ? source.read(total, target.array(), target.arrayOffset() + at, wanted - total)
+              : source.read(total, piece, 0, Math.min(piece.length, wanted - total));
       if (count < 0) {
-        return total == 0 ? -1 : total;
+        break;
+      }
+      if (!target.hasArray()) {
+        target.put(at, piece, 0, count);
       }
       total += count;
     }
-    return total;
-  }
-
-  private static int readPiece(Content content, ByteBuffer target, long from) throws IOException {
-    if (target.hasArray()) {
-      int offset = target.arrayOffset() + target.position();
-      int count = content.read(from, target.array(), offset, target.remaining());
-      target.position(target.position() + Math.max(0, count));
-      return count;
-    }
-    byte[] piece = new byte[Math.min(BYTES, target.remaining())];
-    int count = content.read(from, piece, 0, piece.length);
-    target.put(piece, 0, Math.max(0, count));
-    return count;
+    target.position(target.position() + total);
+    return total == 0 && wanted > 0 ? -1 : total;
   }
 
   /// Writes everything that the buffer has.

@@ -137,16 +137,10 @@ final class SkerryFileChannel extends FileChannel {
         throw new ClosedChannelException();
       }
     }
-    int total = 0;
-    while (target.hasRemaining()) {
-      int count = Pieces.fill(known, target);
-      if (count < 0) {
-        break;
-      }
-      total += count;
-      aheadAt += count;
-    }
-    return total == 0 ? -1 : total;
+    aheadAt = -1; // after a failure nobody knows where the stream stands
+    int count = Pieces.read(known, target);
+    aheadAt = position + Math.max(0, count);
+    return count;
   }
 
   private void endAhead() throws IOException {
@@ -198,9 +192,17 @@ final class SkerryFileChannel extends FileChannel {
     return blocking(() -> writeAt(source, to));
   }
 
+  /// What was fetched ahead is old after a change, even if it was asked for in its midst.
+  private <T> T changing(Problems.Call<T> change) throws IOException {
+    try {
+      return change.run();
+    } finally {
+      changes.incrementAndGet();
+    }
+  }
+
   private int writeAt(ByteBuffer source, long to) throws IOException {
-    changes.incrementAndGet();
-    int total = Pieces.write(content, source, to);
+    int total = changing(() -> Pieces.write(content, source, to));
     if (opening.synced()) {
       content.sync();
     }
@@ -259,11 +261,10 @@ final class SkerryFileChannel extends FileChannel {
       if (size < now) {
         Problems.Call<Boolean> cut =
             () -> {
-              changes.incrementAndGet();
               content.truncate(size);
               return true;
             };
-        boolean unused = blocking(cut);
+        boolean unused = blocking(() -> changing(cut));
       }
       position = Math.min(position, size);
       return this;

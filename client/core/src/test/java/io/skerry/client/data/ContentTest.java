@@ -165,7 +165,7 @@ final class ContentTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SLOW") // it takes writes as ever
   void p1LongChunksSurviveAnyMoodOfOneNode(Mood mood) throws Exception {
     files.longChunks();
     storages.get(1).mood(mood);

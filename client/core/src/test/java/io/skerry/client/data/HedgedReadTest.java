@@ -1,5 +1,6 @@
 package io.skerry.client.data;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +13,7 @@ import io.skerry.client.played.PlayedCluster;
 import io.skerry.client.played.PlayedStorage;
 import io.skerry.client.played.PlayedStorage.Mood;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,25 @@ final class HedgedReadTest {
         silent.mood(Mood.WELL);
       }
       assertTrue(cluster.skerry().statistics().hedgedReads() > 0);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void whenAllNodesAreSuspectSlowOnesAreWaitedFor() throws Exception {
+    byte[] content = new byte[10_000];
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
+        writer.write(content);
+      }
+      cluster.storages().forEach(storage -> storage.mood(Mood.LYING));
+      try (FileReader reader = cluster.skerry().files().open(PATH)) {
+        FutureTask<byte[]> read = new FutureTask<>(() -> reader.stream().readAllBytes());
+        new Thread(read).start();
+        await().until(() -> cluster.storages().stream().allMatch(storage -> storage.reads() > 1));
+        cluster.storages().forEach(storage -> storage.mood(Mood.SLOW));
+        assertArrayEquals(content, read.get());
+      }
     }
   }
 

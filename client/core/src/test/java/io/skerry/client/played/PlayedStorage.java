@@ -1,5 +1,6 @@
 package io.skerry.client.played;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.ChunkId;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
@@ -31,6 +33,8 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     FAILING,
     /// Takes everything and never answers.
     SILENT,
+    /// Answers reads after a second and a half.
+    SLOW,
     /// Answers writes with a receipt for something else, reads with changed bytes.
     LYING
   }
@@ -173,6 +177,9 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     Stored stored = chunks.get(request.getCapability().getChunk());
     if (mood == Mood.SILENT) {
       return;
+    }
+    if (mood == Mood.SLOW) {
+      Uninterruptibles.sleepUninterruptibly(1_500, TimeUnit.MILLISECONDS);
     }
     if (stored == null || mood == Mood.FAILING) {
       answer.onError(ErrorTrailer.exception(ErrorCode.CHUNK_NOT_FOUND, "not here"));
