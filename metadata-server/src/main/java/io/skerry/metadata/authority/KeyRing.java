@@ -159,7 +159,7 @@ public final class KeyRing {
     try {
       return present.name().equals(anew.name())
           ? anew.rewrap(wrapped)
-          : anew.wrap(present.unwrap(wrapped));
+          : anew.wrap(masters.unwrap(wrapped)); // after a salvage it may be under another one
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(WRONG_MASTER, e);
     }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.metadata.command.RewrapFileKeys;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FormerKey;
@@ -42,6 +43,16 @@ public final class SalvagedRows {
     }
     root.add(Counter.Kind.UID, 0, ACCOUNTS_GAP);
     root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
+  }
+
+  /// Marks as destroyed the versions of a namespace's key that its files may need and group 0 has
+  /// dropped: rotations and backups would wait for them for ever.
+  ///
+  /// @return whether there were any
+  public static boolean giveUpKeys(Overlay root, StateReader data, Namespace namespace) {
+    List<Integer> lacked = RewrapFileKeys.lackedKeys(root, data, namespace);
+    lacked.forEach(version -> root.put(new FormerKey(namespace.id(), version, new byte[0])));
+    return !lacked.isEmpty();
   }
 
   private static void take(Overlay root, Namespace newer) {

@@ -36,12 +36,27 @@ public final class CodedChunks {
 
   /// Whether every fragment is on a node that is up, as long as the cluster knows.
   public static boolean whole(StateReader state, Chunk chunk) {
-    return chunk.coded().isPresent()
-        && fragments(state, chunk).stream()
-            .allMatch(
-                fragment ->
-                    holders(state, fragment).stream()
-                        .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent()));
+    return chunk.coded().filter(it -> atHand(state, chunk) == it.coding().fragments()).isPresent();
+  }
+
+  /// Whether enough fragments are on nodes that are up for the chunk to be read from them.
+  public static boolean readable(StateReader state, Chunk chunk) {
+    return chunk.coded().filter(it -> atHand(state, chunk) >= it.coding().data()).isPresent();
+  }
+
+  private static long atHand(StateReader state, Chunk chunk) {
+    return fragments(state, chunk).stream()
+        .filter(
+            fragment ->
+                holders(state, fragment).stream()
+                    .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent()))
+        .count();
+  }
+
+  /// Whether copies of a chunk were kept for a backup when it was cut into fragments. That backup
+  /// knows nothing but them.
+  public static boolean keptForBackup(Chunk chunk) {
+    return chunk.coded().filter(coded -> coded.backup() != 0).isPresent();
   }
 
   /// Whether a fragment can be made of others, without a node.

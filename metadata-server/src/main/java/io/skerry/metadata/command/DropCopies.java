@@ -20,13 +20,14 @@ public record DropCopies(long notBeforeMillis, List<ChunkId> chunks) implements 
     chunks = List.copyOf(chunks);
   }
 
-  /// Whether copies were kept for backups that have all ended.
+  /// Whether copies were kept for backups that have all ended, and no fragment is missing (P6).
   public static boolean due(StateReader state, Chunk chunk) {
     if (chunk.coded().isEmpty() || chunk.placeless()) {
       return false;
     }
     HeldChunk copies = new HeldChunk(chunk.coded().get().backup(), chunk.id());
-    return !state.get(BackupHolds.only()).orElse(BackupHolds.NONE).need(copies);
+    return !state.get(BackupHolds.only()).orElse(BackupHolds.NONE).need(copies)
+        && CodedChunks.whole(state, chunk);
   }
 
   @Override

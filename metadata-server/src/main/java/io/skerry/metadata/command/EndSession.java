@@ -2,7 +2,6 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.OutcomeRecord;
@@ -84,7 +83,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
         FileContent.forgetFile(state, allocation.namespace(), allocation.chunk().low());
       } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
         PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
-        state.put(new Garbage(allocation.chunk(), group.id(), nowMillis, group.nodes()));
+        GarbageRows.note(state, allocation.chunk(), group, nowMillis);
       }
     }
     return rows;

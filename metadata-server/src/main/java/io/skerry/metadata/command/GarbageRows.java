@@ -16,11 +16,19 @@ final class GarbageRows {
   /// The nodes that hold a chunk which is gone are told after a while, and owe it no more.
   static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
-    state.put(new Garbage(chunk.id(), chunk.pg(), notBeforeMillis, group.nodes()));
+    note(state, chunk.id(), group, notBeforeMillis);
     for (int node : group.nodes()) {
       if (state.get(Debt.key(node, chunk.pg(), chunk.id())).isPresent()) {
         state.delete(Debt.key(node, chunk.pg(), chunk.id()));
       }
+    }
+  }
+
+  /// The members of a group are to delete a chunk. Nobody would ever confirm that of a group which
+  /// has lost all of them.
+  static void note(Overlay state, ChunkId chunk, PlacementGroup group, long notBeforeMillis) {
+    if (!group.nodes().isEmpty()) {
+      state.put(new Garbage(chunk, group.id(), notBeforeMillis, group.nodes()));
     }
   }
 

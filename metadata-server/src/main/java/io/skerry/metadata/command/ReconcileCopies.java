@@ -62,7 +62,9 @@ public record ReconcileCopies(
   /// Whether the node has left the group and enough others hold the chunk, or no node needs to.
   private boolean spare(Overlay state, Chunk chunk) {
     if (chunk.placeless()) {
-      return chunk.inline() || CodedChunks.whole(state, chunk);
+      // After a restore an earlier backup may still be restored instead.
+      boolean kept = CodedChunks.keptForBackup(chunk) && !issued(state, chunk.id());
+      return chunk.inline() || (!kept && CodedChunks.whole(state, chunk));
     }
     Optional<PlacementGroup> group = state.get(PlacementGroup.key(pg));
     return chunk.pg() == pg

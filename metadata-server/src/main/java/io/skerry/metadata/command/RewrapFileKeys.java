@@ -98,7 +98,14 @@ public record RewrapFileKeys(
   /// Whether a version of a namespace's key is gone from group 0 that may wrap file keys in its
   /// data group, which can be if the two are of different moments.
   public static boolean lacksKey(StateReader root, StateReader data, Namespace namespace) {
+    return !lackedKeys(root, data, namespace).isEmpty();
+  }
+
+  /// Those versions.
+  public static List<Integer> lackedKeys(StateReader root, StateReader data, Namespace namespace) {
     return IntStream.range(oldest(data, namespace.id()), namespace.keyVersion())
-        .anyMatch(version -> root.get(FormerKey.key(namespace.id(), version)).isEmpty());
+        .filter(version -> root.get(FormerKey.key(namespace.id(), version)).isEmpty())
+        .boxed()
+        .toList();
   }
 }

@@ -2,10 +2,12 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import java.util.List;
 
 /// Drains a storage node, or takes that and its maintenance back. A drain that could never end is
 /// refused. Outcome: its id.
@@ -45,6 +47,15 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
           ErrorCode.NOT_PERMITTED,
           "Node %s cannot be drained: %d copies need %d other storage nodes, there are %d; add one"
               .formatted(node.name(), copies, copies, others));
+    }
+    for (List<PlacementGroup> stripe : Stripes.of(state.clusterMap().groups())) {
+      if (others < stripe.size()
+          && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
+        throw new RejectedException(
+            ErrorCode.NOT_PERMITTED,
+            "Node %s cannot be drained: %d fragments need as many other nodes, there are %d; add one"
+                .formatted(node.name(), stripe.size(), others));
+      }
     }
   }
 

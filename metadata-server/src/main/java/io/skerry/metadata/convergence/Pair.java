@@ -1,5 +1,6 @@
 package io.skerry.metadata.convergence;
 
+import io.skerry.metadata.command.CodedChunks;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.proto.types.ChunkId;
@@ -123,7 +124,9 @@ final class Pair {
     for (ChunkId id : found.unknown()) {
       Optional<Chunk> chunk = now.rows().get(Chunk.key(id));
       boolean elsewhere = chunk.filter(row -> row.pg() != pg && !row.placeless()).isPresent();
-      boolean older = chunk.isEmpty() && older(now, id) && !now.olderMayGo();
+      boolean onlyForBackups =
+          chunk.map(row -> row.placeless() && CodedChunks.keptForBackup(row)).orElse(true);
+      boolean older = onlyForBackups && older(now, id) && !now.olderMayGo();
       if (elsewhere || older) {
         keep(id);
       } else if (!now.book().open(id)) {

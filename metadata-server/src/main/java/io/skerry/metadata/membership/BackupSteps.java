@@ -67,8 +67,9 @@ final class BackupSteps {
   }
 
   /// A data group: copies what is new of group 0's backups.
-  void adopt() throws InterruptedException, ExecutionException, TimeoutException {
-    RootRows rows = directory.current();
+  ///
+  /// @param rows whose map the group has adopted, or a leader that knows less could take holds back
+  void adopt(RootRows rows) throws InterruptedException, ExecutionException, TimeoutException {
     boolean due;
     try (View view = replica.appliedView()) {
       due = AdoptBackups.due(view, rows.backups());

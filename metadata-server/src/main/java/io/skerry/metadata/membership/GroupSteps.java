@@ -154,7 +154,7 @@ public final class GroupSteps {
     RootRows rows = directory.current();
     if (rows.cluster().isPresent()) {
       adoptMap(rows, rows.cluster().get());
-      backups.adopt();
+      backups.adopt(rows);
     }
   }
 

@@ -146,8 +146,27 @@ final class RepairReport {
               "the new members fetch from the others",
               ""));
     }
+    lacking().ifPresent(problems::add);
     misplaced().ifPresent(problems::add);
     return problems;
+  }
+
+  /// Groups whose member was removed while no node could take its place.
+  private Optional<HealthCheck.Problem> lacking() {
+    List<PlacementGroup> lacking =
+        rows.placementGroups().stream()
+            .filter(group -> group.sites().anywhere() && group.holders().size() < group.copies())
+            .toList();
+    if (lacking.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HealthCheck.Problem(
+            "placement groups",
+            "%d lack a member, so their contents lack a copy or a fragment: %s"
+                .formatted(lacking.size(), named(lacking)),
+            "they wait for a storage node that can take it",
+            "if it stays so: add a storage node, or make room on the others"));
   }
 
   /// Groups whose sites have changed, until each site has its copies and no other has any.

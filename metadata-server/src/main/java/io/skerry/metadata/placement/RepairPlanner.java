@@ -65,17 +65,26 @@ public final class RepairPlanner {
     this.sight = sight;
     this.stripes = new Stripes(groups);
     known.forEach(node -> nodes.put(node.id(), node));
+    Map<Integer, Integer> lostOfStripe = new TreeMap<>();
+    for (PlacementGroup group : groups) {
+      if (group.striped() && !hasSource(group)) {
+        lostOfStripe.merge(group.stripe(), 1, Integer::sum);
+      }
+    }
     for (PlacementGroup group : groups) {
       group.writers().forEach(node -> load.merge(node, 1, Integer::sum));
       // Where nobody has everything, a lost chunk may keep members filling for ever: they must not
-      // keep other groups waiting.
-      if (group.striped()
-          || group.members().stream()
-              .anyMatch(
-                  member -> member.state() != State.FILLING && !sight.out().test(member.node()))) {
+      // keep other groups waiting. One lost fragment can be made again in every code.
+      if (hasSource(group)
+          || (group.striped() && lostOfStripe.getOrDefault(group.stripe(), 0) == 1)) {
         group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
       }
     }
+  }
+
+  private boolean hasSource(PlacementGroup group) {
+    return group.members().stream()
+        .anyMatch(member -> member.state() != State.FILLING && !sight.out().test(member.node()));
   }
 
   /// The next memberships of groups that are not as they should be, those with fewest full members

@@ -7,6 +7,7 @@ import io.skerry.metadata.command.Kinds;
 import io.skerry.metadata.command.PathWalk;
 import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.InlineBytes;
@@ -75,7 +76,16 @@ public record OpenForRead(
       List<FileKey> keys,
       List<InlineBytes> inline,
       List<PlacementGroup> placementGroups,
-      boolean moreExtents) {}
+      boolean moreExtents,
+      long layout) {}
+
+  /// A number that changes when a file's content may have come to lie elsewhere though its version
+  /// stays. A chunk that is cut into fragments does not know its files, so that counts for all
+  /// files of the namespace.
+  public static long layout(StateReader state, Inode file) {
+    RowKey<Counter> coded = Counter.key(Counter.Kind.CODED_BYTES, file.namespace());
+    return file.extras().layout() + (state.get(coded).map(Counter::last).orElse(0L) << 16);
+  }
 
   public Content answer(StateReader state) throws RejectedException {
     Inode file = Kinds.requireRegular(file(state));
@@ -127,7 +137,7 @@ public record OpenForRead(
     int taken = 0;
     int inlineBytes = 0;
     while (taken < extents.size() && inlineBytes < INLINE_BYTES_MAX && chunks.size() < CHUNKS_MAX) {
-      Chunk chunk = state.get(Chunk.key(extents.get(taken).chunk())).orElseThrow();
+      Chunk chunk = toRead(state, extents.get(taken).chunk());
       chunks.put(chunk.id(), chunk);
       if (!keys.containsKey(chunk.fileKey())) {
         RowKey<FileKey> key = FileKey.key(file.namespace(), chunk.fileKey());
@@ -154,6 +164,16 @@ public record OpenForRead(
         List.copyOf(keys.values()),
         List.copyOf(inline.values()),
         List.copyOf(groups.values()),
-        more || taken < extents.size());
+        more || taken < extents.size(),
+        layout(state, file));
+  }
+
+  /// Copies beside fragments are for backups, and go without a word to readers: they are read only
+  /// while the fragments cannot be.
+  private static Chunk toRead(StateReader state, ChunkId id) {
+    Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
+    return !chunk.placeless() && CodedChunks.readable(state, chunk)
+        ? chunk.withFragments(chunk.coded().orElseThrow(), /* copies= */ false)
+        : chunk;
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.metadata.command.PathWalk;
 import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.HoldBook;
 import io.skerry.metadata.raft.View;
 import io.skerry.metadata.state.RejectedException;
@@ -110,7 +111,7 @@ final class HoldCalls {
     HeldFile.Builder held =
         HeldFile.newBuilder()
             .setCurrent(inode.version() == opened.version())
-            .setLayout(inode.extras().layout());
+            .setLayout(OpenForRead.layout(view, inode));
     if (!named && Permissions.allow(view, holder.caller(), inode, Permissions.READ)) {
       String principal = holder.caller().principal();
       held.setReadHandle(handles.give(inode, principal, access.rows().macSecrets()));

@@ -134,7 +134,7 @@ final class Replies {
             .setAttributes(attributes(content.inode(), rows))
             .setMoreExtents(content.moreExtents())
             .setBlockBytes(content.namespace().policy().blockBytes())
-            .setLayout(content.inode().extras().layout())
+            .setLayout(content.layout())
             .setIndex(index);
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     content.placementGroups().forEach(group -> groups.put(group.id(), group));

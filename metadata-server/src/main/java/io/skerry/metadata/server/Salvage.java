@@ -8,7 +8,6 @@ import io.skerry.metadata.backup.BackupHead;
 import io.skerry.metadata.backup.BackupReading;
 import io.skerry.metadata.backup.SalvagedRows;
 import io.skerry.metadata.codec.GroupIdentity;
-import io.skerry.metadata.command.RewrapFileKeys;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupHolds;
 import io.skerry.metadata.model.ClusterIdentity;
@@ -126,10 +125,10 @@ final class Salvage implements AutoCloseable {
         sources);
   }
 
-  private void examine(Namespace namespace, StateReader root, StateReader data) {
+  private void examine(Namespace namespace, Overlay root, StateReader data) {
     if (data.get(namespace.key()).isEmpty()) {
       report.add("warning: nothing of /" + namespace.name() + " has come here; it will be empty");
-    } else if (RewrapFileKeys.lacksKey(root, data, namespace)) {
+    } else if (SalvagedRows.giveUpKeys(root, data, namespace)) {
       report.add("warning: a key of /" + namespace.name() + " is gone; files may be unreadable");
     }
   }

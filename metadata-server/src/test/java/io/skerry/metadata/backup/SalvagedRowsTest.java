@@ -1,8 +1,10 @@
 package io.skerry.metadata.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.RewrapFileKeys;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FormerKey;
@@ -48,5 +50,12 @@ class SalvagedRowsTest {
     SalvagedRows.catchUp(root, List.of(data));
 
     assertTrue(root.get(namespace.key()).orElseThrow().erased());
+  }
+
+  @Test
+  void nobodyWaitsForAKeyThatIsGone() {
+    Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
+    assertTrue(SalvagedRows.giveUpKeys(root, data, rotated));
+    assertFalse(RewrapFileKeys.lacksKey(root, data, rotated));
   }
 }

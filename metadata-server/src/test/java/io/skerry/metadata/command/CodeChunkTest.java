@@ -4,18 +4,23 @@ import static io.skerry.metadata.command.Scene.ALICE;
 import static io.skerry.metadata.command.Scene.NAMESPACE;
 import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.membership.NodeTasks;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.Coding;
@@ -105,13 +110,15 @@ class CodeChunkTest {
   @Test
   void fragmentsGoWithTheFile() {
     List<ChunkId> fragments = code();
+    PlacementGroup last = scene.store().get(PlacementGroup.key(13)).orElseThrow();
+    change(new Change.Put(last.changed(List.of()))); // its node was lost
     scene.done(new Unlink(scene.tick(), ALICE, at("f")));
     for (int i = 0; i < 10; i++) {
       scene.run(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING));
     }
     assertEquals(List.of(), scene.store().all(Chunk.class));
     List<ChunkId> garbage = scene.store().all(Garbage.class).stream().map(Garbage::chunk).toList();
-    assertTrue(garbage.containsAll(fragments), garbage::toString);
+    assertEquals(List.of(chunk.id(), fragments.get(0), fragments.get(1)), garbage);
   }
 
   @Test
@@ -127,6 +134,52 @@ class CodeChunkTest {
     assertEquals(1, dropped());
     assertTrue(row(chunk.id()).orElseThrow().placeless());
     assertEquals(List.of(), scene.store().all(HeldChunk.class));
+  }
+
+  @Test
+  void copiesThatWereKeptStayAndAreReadWhileFragmentsAreMissing() throws Exception {
+    backups(new Backup(3, 5, 1 << 30, "admin", true));
+    List<ChunkId> fragments = code();
+    assertTrue(opened().chunks().getFirst().placeless(), "the copies may go unannounced");
+    change(new Change.Put(new Debt(4, 13, fragments.get(2), true)));
+    change(new Change.Put(new Debt(2, 12, fragments.get(1), true)));
+    backups();
+    assertEquals(0, dropped());
+    assertEquals(List.of(chunk.pg()), opened().chunks().stream().map(Chunk::pg).toList());
+  }
+
+  @Test
+  void whoHasTheFileOpenLearnsThatItLiesElsewhere() throws Exception {
+    long before = opened().layout();
+    code();
+    assertNotEquals(before, opened().layout());
+  }
+
+  private OpenForRead.Content opened() throws RejectedException {
+    return new OpenForRead(ALICE, at("f"), 0, 10, 0).answer(scene.store());
+  }
+
+  @Test
+  void aRestoredClusterLeavesTheCopiesThatAnEarlierBackupKnows() {
+    backups(new Backup(3, 5, 1 << 30, "admin", true));
+    code();
+    Chunk both = row(chunk.id()).orElseThrow();
+    change(new Change.Put(both.withFragments(both.coded().orElseThrow(), /* copies= */ false)));
+    ClusterIdentity was = scene.store().get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity restored =
+        new ClusterIdentity(was.cluster(), was.incarnation() + 1, was.formatLevel(), 1);
+    ReconcileCopies found =
+        new ReconcileCopies(scene.nowMillis(), 2, chunk.pg(), List.of(), List.of(chunk.id()));
+    change(new Change.Put(restored.with(ClusterIdentity.Older.KEPT)));
+    assertEquals(List.of(0L, 0L), scene.done(found).ids());
+    change(new Change.Put(restored.with(ClusterIdentity.Older.MAY_GO)));
+    assertEquals(List.of(0L, 1L), scene.done(found).ids());
+  }
+
+  @Test
+  void aDrainNeedsAsManyOtherNodesAsFragments() {
+    scene.done(scene.stripe(21, List.of(1, 2, 3, 4)));
+    scene.rejected(ErrorCode.NOT_PERMITTED, new SetNodeDuty(1, Node.Duty.DRAINING));
   }
 
   private long dropped() {

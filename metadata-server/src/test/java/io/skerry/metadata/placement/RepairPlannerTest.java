@@ -9,6 +9,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -286,5 +287,20 @@ class RepairPlannerTest {
   void nothingIsMovedForItsOwnSake(String words) {
     up(1, 2, 3, 4, 5, 6, 9);
     assertEquals(words, next(words));
+  }
+
+  @Test
+  void stripesThatHaveLostTooMuchKeepNobodyWaiting() {
+    up(1, 2, 4);
+    lost(3);
+    List<PlacementGroup> groups = new ArrayList<>(List.of(group(3, "1 2 3")));
+    for (int id = 10; id < 10 + 2 * RepairPlanner.FILLING_PER_NODE_MAX; id++) {
+      List<Member> members =
+          group(1, id % 2 == 0 ? "3:leaving 4:filling" : "3:leaving 2:filling").members();
+      groups.add(new PlacementGroup(id, 1, 1, members, id - id % 2, SiteCopies.ANYWHERE));
+    }
+    assertEquals(
+        List.of("1 2 3:leaving 4:filling"),
+        RepairPlanner.plan(nodes, groups, sight()).stream().map(RepairPlannerTest::words).toList());
   }
 }

@@ -3,15 +3,22 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.Coding;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,11 +71,13 @@ class P6CodingTest {
         assertReadable(alice);
         // Three chunks in six fragments, one in three copies.
         awaitChunks(cluster, 3 * 6 + 3);
+        byte[] before = written.get("/demo/large");
+        append(alice, "/demo/large"); // the reader's version is gone, and so are its copies
         byte[] all = new byte[LARGE];
         for (int at = 0; at < all.length; ) {
           at += reader.read(at, all, at, all.length - at);
         }
-        assertArrayEquals(written.get("/demo/large"), all);
+        assertArrayEquals(before, all);
       }
 
       cluster.kill("s1");
@@ -87,8 +96,42 @@ class P6CodingTest {
       }
       cluster.restart("s3");
       cluster.restart("s4");
+      aRottenFragmentIsMadeAgain(cluster, admin);
       everythingGoesWithTheFiles(cluster, alice);
+      aMissingFragmentIsAProblem(cluster, admin);
     }
+  }
+
+  private void append(Skerry alice, String file) throws IOException {
+    try (FileWriter writer = alice.files().create(file, CreateOptions.defaults().appending())) {
+      writer.write(new byte[1]);
+    }
+    written.computeIfPresent(file, (name, was) -> Arrays.copyOf(was, was.length + 1));
+  }
+
+  /// Six nodes are left, so each has a fragment of every chunk.
+  private static void aRottenFragmentIsMadeAgain(LocalCluster cluster, Skerry admin)
+      throws Exception {
+    cluster.stop("s5");
+    StoppedNode.flipBytes(cluster, "s5", 1);
+    Path settings = cluster.server("s5").directory().resolve("conf/storage.yaml");
+    Files.writeString(settings, "scrubSeconds: 3\n", StandardOpenOption.APPEND);
+    cluster.restart("s5");
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(POLL)
+        .ignoreExceptions()
+        .until(() -> StatusPages.metric(cluster, "s5", "skerry_storage_chunks_fetched") > 0);
+    awaitHealthy(admin);
+  }
+
+  private void aMissingFragmentIsAProblem(LocalCluster cluster, Skerry admin) throws Exception {
+    CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+    cluster.stop("s6");
+    awaitDown(admin, "s6");
+    cli.succeed("node", "remove", "s6", "--lost");
+    String problems = admin.cluster().health().problems().toString();
+    assertTrue(problems.contains("lack a member"), problems);
   }
 
   private void everythingGoesWithTheFiles(LocalCluster cluster, Skerry alice) throws Exception {
