@@ -99,6 +99,7 @@ import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
 import io.skerry.cli.setup.BackupRestore;
 import io.skerry.cli.setup.BackupSalvage;
+import io.skerry.cli.setup.CertifyCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.NodeSimulate;
@@ -326,6 +327,7 @@ final class CommandTable {
 
   private void setup() {
     one("init", InitCommand::new);
+    one("certify", CertifyCommand::new);
     one("join", JoinCommand::new);
     one("server", ServerCommand::new);
     one(

@@ -23,13 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /// The program: `--config FILE` runs a metadata server until SIGTERM, `init --spec FILE` makes a
 /// cluster, `simulate --spec FILE` plays a change of one through, `salvage` makes a backup out of
-/// what stopped servers have. Exit codes: 0 done, 1 refused or failed, 2 wrong usage; what went
-/// wrong is one line on standard error.
+/// what stopped servers have, `certify` a certificate. Exit codes: 0 done, 1 refused or failed, 2
+/// wrong usage; what went wrong is one line on standard error.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
   private static final String USAGE =
-      "usage: --config FILE | init --spec FILE | simulate --spec FILE | salvage FILE KEY DATA...";
+      "usage: --config FILE | init --spec FILE | simulate --spec FILE | salvage FILE KEY DATA..."
+          + " | certify ROLE NAME FOLDER KEY DATA";
 
   private Main() {}
 
@@ -56,6 +57,11 @@ public final class Main {
         List<String> report =
             Salvage.run(Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
         say(FileDescriptor.out, String.join("\n", report));
+        return 0;
+      }
+      if (args.length == 6 && args[0].equals("certify")) {
+        new Certification(args[1], args[2], Path.of(args[3]))
+            .run(Path.of(args[4]), Path.of(args[5]), InstantSource.system());
         return 0;
       }
       say(FileDescriptor.err, USAGE);

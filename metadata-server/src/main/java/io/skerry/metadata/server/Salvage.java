@@ -73,6 +73,22 @@ final class Salvage implements AutoCloseable {
     }
   }
 
+  /// What is done with the rows of group 0.
+  interface RootUse {
+    void with(StateReader root) throws IOException, Refusal;
+  }
+
+  /// Shows group 0 as a stopped server has it.
+  ///
+  /// @param folder where a copy of it lies meanwhile
+  static void withRoot(Path data, Path folder, RootUse use) throws IOException, Refusal {
+    try (Salvage salvage =
+        new Salvage(Files.createTempDirectory(folder, "reading-"), List.of(data))) {
+      salvage.lock();
+      use.with(salvage.rows(salvage.newest(0)));
+    }
+  }
+
   private void lock() throws Refusal {
     for (Path data : servers) {
       if (!DataLock.known(data)) {

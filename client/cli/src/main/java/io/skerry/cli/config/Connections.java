@@ -13,12 +13,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /// Decides which cluster and which identity a command uses, and connects.
 public final class Connections {
+  /// People's certificates are not renewed, and the last administrator's locks everybody out.
+  private static final Duration WARNING = Duration.ofDays(14);
+
   private final Shell shell;
 
   public Connections(Shell shell) {
@@ -30,9 +34,18 @@ public final class Connections {
     return connect(config(named(paths)));
   }
 
-  private static Skerry connect(ClientConfig config) {
+  private Skerry connect(ClientConfig config) {
     try {
-      return Skerry.connect(config);
+      Skerry skerry = Skerry.connect(config);
+      if (config.login().isEmpty() && skerry.accessEnds().isBefore(Instant.now().plus(WARNING))) {
+        shell
+            .terminal()
+            .note(
+                "skerry: warning: your certificate ends at "
+                    + skerry.accessEnds()
+                    + "; join again with a new token");
+      }
+      return skerry;
     } catch (IllegalArgumentException e) {
       throw Failure.usage(String.valueOf(e.getMessage())); // the directory for contents
     }
