@@ -186,6 +186,11 @@ final class DirectoryUsage {
         .toList();
   }
 
+  /// Whether a command has put more into a directory than its quota allows.
+  static boolean anyExceeded(Overlay own, StateReader before) {
+    return changed(own).stream().anyMatch(row -> exceeded(row, before));
+  }
+
   private static boolean exceeded(DirectoryQuota row, StateReader before) {
     Optional<DirectoryQuota> was = before.get(row.key());
     Namespace.Quota limits = row.limits();

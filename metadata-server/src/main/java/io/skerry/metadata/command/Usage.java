@@ -100,6 +100,9 @@ final class Usage {
   /// @param refused where the command has written
   /// @param own what is committed instead
   static void wantRoom(Overlay refused, Overlay own) {
+    if (DirectoryUsage.anyExceeded(refused, own)) {
+      return; // no trash of others makes room there
+    }
     for (Optional<Row> row : refused.changed(Table.COUNTER).values()) {
       Optional<Counter> counter = row.map(Counter.class::cast);
       if (counter.flatMap(it -> exceeded(refused, own, it)).isPresent()) {

@@ -3,6 +3,7 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.command.ExpireTrash;
 import io.skerry.metadata.command.TrashRoom;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Detached;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
@@ -41,6 +42,11 @@ final class TrashExpiry {
   /// @param things that went last time
   private record Held(long bytes, long inodes, int things) {}
 
+  /// What went last of each namespace, by the numbers that the purge knows it by.
+  private final Map<Integer, Round> rounds = new HashMap<>();
+
+  private record Round(long after, long through) {}
+
   TrashExpiry(GroupReplica replica, InstantSource clock) {
     this.replica = replica;
     this.clock = clock;
@@ -50,6 +56,7 @@ final class TrashExpiry {
   void run() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading()) {
       held.clear();
+      rounds.clear();
       return;
     }
     boolean timeIsKnown = proven.now(replica.term()).isPresent();
@@ -85,9 +92,11 @@ final class TrashExpiry {
     }
     int left = 0;
     long before = Long.MAX_VALUE;
+    long detached;
     try (View view = replica.appliedView()) {
+      detached = counted(view, Counter.Kind.DETACHED, 0);
       if (TrashRoom.lacking(view, namespace)) {
-        left = thingsToGo(view, namespace.id());
+        left = unpurged(view, namespace.id()) ? 0 : thingsToGo(view, namespace.id());
       } else {
         held.remove(namespace.id());
         if (TrashRoom.noted(view, namespace.id())) {
@@ -96,7 +105,18 @@ final class TrashExpiry {
         }
       }
     }
-    for (; left > 0; left -= THINGS_OF_STEP) {
+    if (left > 0) {
+      rounds.put(namespace.id(), new Round(detached, Long.MAX_VALUE));
+      letGo(namespace, before, left);
+      try (View view = replica.appliedView()) {
+        rounds.put(namespace.id(), new Round(detached, counted(view, Counter.Kind.DETACHED, 0)));
+      }
+    }
+  }
+
+  private void letGo(Namespace namespace, long before, int all)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (int left = all; left > 0; left -= THINGS_OF_STEP) {
       int things = Math.min(left, THINGS_OF_STEP);
       ExpireTrash step = new ExpireTrash(nowNanos(), namespace.id(), before, things);
       if (ServiceCommands.submit(replica, step).ids().get(0) == 0) {
@@ -105,14 +125,25 @@ final class TrashExpiry {
     }
   }
 
+  /// Whether the purge, which may be paused or busy, has yet to show what room the last round
+  /// makes.
+  private boolean unpurged(StateReader view, int namespace) {
+    Round round = rounds.get(namespace);
+    return round != null
+        && view.scan(Detached.from(round.after() + 1), THINGS_OF_STEP).stream()
+            .filter(row -> row.sequence() <= round.through() && row.namespace() == namespace)
+            .anyMatch(row -> !replica.holds().held(namespace, row.inode()));
+  }
+
   private int thingsToGo(StateReader view, int namespace) {
     Held last = held.getOrDefault(namespace, new Held(0, 0, THINGS_AT_FIRST / 2));
     long bytes = counted(view, Counter.Kind.BYTES_LIVE, namespace);
     long inodes = counted(view, Counter.Kind.INODES_LIVE, namespace);
     boolean shrinks = bytes < last.bytes() || inodes < last.inodes();
-    int things = shrinks ? last.things() : Math.min(2 * last.things(), THINGS_MAX);
+    boolean none = shrinks || ExpireTrash.empty(view, namespace);
+    int things = none ? last.things() : Math.min(2 * last.things(), THINGS_MAX);
     held.put(namespace, new Held(bytes, inodes, things));
-    return shrinks || ExpireTrash.empty(view, namespace) ? 0 : things;
+    return none ? 0 : things;
   }
 
   private static long counted(StateReader view, Counter.Kind kind, int namespace) {

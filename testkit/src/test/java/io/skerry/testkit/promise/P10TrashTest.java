@@ -119,4 +119,30 @@ class P10TrashTest {
       await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
     }
   }
+
+  @Test
+  void whileNothingIsPurgedNoMoreGoesToMakeRoom(LocalCluster cluster) throws Exception {
+    CliRun.of(cluster, home, List.of("admin"));
+    try (Skerry admin = cluster.connect("admin")) {
+      FileSystem files = admin.files();
+      create(admin, "paused");
+      admin.cluster().setTrash("paused", Duration.ofDays(1));
+      for (int i = 0; i < 100; i++) {
+        files.makeDirectory("/paused/d", 0755);
+        files.removeDirectory("/paused/d");
+      }
+      done("job pause reclaim 10m");
+      try {
+        admin.cluster().setQuota("paused", 0, 102);
+        await().atMost(PATIENCE).until(() -> trashed("/paused") < 100);
+        await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
+      } finally {
+        done("job resume reclaim");
+      }
+    }
+  }
+
+  private long trashed(String path) {
+    return done("trash list " + path).lines().filter(line -> line.contains(path)).count();
+  }
 }
