@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.AclEntry;
+import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -126,5 +127,38 @@ class MountPosixTest extends MountScene {
     String places = "import os; f=os.open('file',0); d=os.SEEK_DATA; h=os.SEEK_HOLE\n";
     String ask = "print(*[os.lseek(f,*x) for x in [(0,d),(0,h),(1000,d),(100005,h)]])";
     assertEquals("0 1000 100000 100010", said(folder, "python3", "-c", places + ask));
+  }
+
+  @Test
+  void aListingShowsWhatWasMadeSinceItsDirectoryWasOpened() throws Exception {
+    String perl = "opendir D, '.'; mkdir 'x'; rewinddir D; print grep /x/, readdir D";
+    assertEquals("x", said(folder("one"), "perl", "-e", perl));
+  }
+
+  @Test
+  void aKeptNameNeverLeadsToAnotherFile() throws Exception {
+    Path home = Files.createDirectories(directory.resolve("home"));
+    CliRun commands = CliRun.of(cluster.orElseThrow(), home, List.of("alice"));
+    Path folder = directory.resolve("kept");
+    mounts.add(MountProcess.start(commands, folder, "-o", "staleness=60", remote));
+    shell(folder, "echo one > a; ln a b; echo other > new");
+    files().rename(remote + "/new", remote + "/b", /* replace= */ true);
+    said(folder, "perl", "-e", "truncate 'a', 0 or die $!");
+    assertEquals(0, stored("a").length);
+    assertEquals("other\n".length(), stored("b").length);
+
+    shell(folder, "echo two > c; ln c d");
+    files().delete(remote + "/d");
+    assertEquals("two", shell(folder, "cat c"));
+  }
+
+  @Test
+  void accessListsAreAmongTheNamesOfAttributes() throws Exception {
+    Path folder = folder("one");
+    files().attributes().setDefaultAcl(remote, files().attributes().acl(remote).access());
+    // By the number of listxattr: the tools that would show it need not be installed.
+    int call = System.getProperty("os.arch").equals("aarch64") ? 11 : 194;
+    String perl = "$p = '.'; $b = ' ' x 99; syscall(%d, $p, $b, 99); print $b =~ /([\\w.]+)/";
+    assertEquals("system.posix_acl_default", said(folder, "perl", "-e", perl.formatted(call)));
   }
 }

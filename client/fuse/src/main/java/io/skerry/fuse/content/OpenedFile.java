@@ -131,9 +131,10 @@ public final class OpenedFile {
     committedSize = size;
   }
 
-  /// The size with everything that was written here.
-  public synchronized long size() {
-    return Math.max(committedSize, Math.max(handedOnEnd, waiting.end()));
+  /// The size with everything that was written here; before it is open, the one that others tell.
+  public synchronized long size(long told) {
+    long committed = hold.known().isPresent() ? committedSize : told;
+    return Math.max(committed, Math.max(handedOnEnd, waiting.end()));
   }
 
   /// Whether it is open for writing.
@@ -217,7 +218,7 @@ public final class OpenedFile {
       }
       source = version();
       over = waiting.between(position, position + length);
-      wanted = (int) Math.min(length, Math.max(0, size() - position));
+      wanted = (int) Math.min(length, Math.max(0, size(0) - position));
     }
     int got = source == null ? 0 : source.read(position, target, 0, wanted);
     Arrays.fill(target, got, wanted, (byte) 0);
@@ -250,7 +251,7 @@ public final class OpenedFile {
       node.pagesAre(0); // the kernel keeps nothing of it
     }
     long before = waiting.bytes();
-    waiting.put(append ? size() : position, content);
+    waiting.put(append ? size(0) : position, content);
     all.dirtyBytes.addAndGet(waiting.bytes() - before);
     lastWrite = Instant.now();
     if (hold.hasMode(SET_ID)) {
@@ -392,7 +393,7 @@ public final class OpenedFile {
     } finally {
       dropWaiting();
       writers.drop();
-      forgetVersion(0);
+      forgetVersion(committedSize); // a `stat` may still look at it
       hold.close();
     }
   }

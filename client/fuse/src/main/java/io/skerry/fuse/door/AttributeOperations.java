@@ -50,7 +50,7 @@ final class AttributeOperations {
     Optional<FileStatus> seen =
         file.isPresent() ? file.get().commit(surface.files(), given) : Optional.empty();
     boolean got = seen.isPresent();
-    String path = surface.path(node);
+    String path = surface.pathToChange(node);
     if (wanted.size().isPresent()) {
       seen = Optional.of(cut(node, wanted));
     }

@@ -15,12 +15,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Listings. A place in a listing is the number of entries before it; whoever goes back to the
 /// beginning gets a fresh one.
 final class DirectoryOperations {
+  private static final int READ = 4;
+
   private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
+  private final AtomicLong changes = new AtomicLong();
+
+  /// This mount has changed something, which attributes in listings that have begun may not show.
+  void changed() {
+    changes.incrementAndGet();
+  }
 
   void open(Surface surface, Node node, Reply reply) throws SkerryException, FuseFailure {
-    Listing listing = new Listing(surface, node);
-    listing.begin();
+    var _ = surface.files().access(surface.nodes().path(node), READ);
+    Listing listing = new Listing(surface, node, changes::get);
     long number = lastHandle.incrementAndGet();
     listings.put(number, listing);
     reply.opened(number, 0);
@@ -34,7 +42,7 @@ final class DirectoryOperations {
     }
     synchronized (listing) {
       listing.goTo(read.offset());
-      while (listing.hasNext()) {
+      for (int given = 0; given < Listing.GIVEN_MAX && listing.hasNext(); given++) {
         if (!write(surface, node, listing, read, reply)) {
           return;
         }

@@ -13,6 +13,7 @@ import io.skerry.proto.types.FileType;
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Extended attributes `user.*`, and access control lists, which Linux has under names of that
@@ -81,7 +82,7 @@ final class ExtendedAttributes {
     if (!has(node)) {
       throw new FuseFailure(Errno.EOPNOTSUPP);
     }
-    String path = surface.path(node);
+    String path = surface.pathToChange(node);
     if (name.equals(PosixAcl.DEFAULT)) {
       attributes().setDefaultAcl(path, entries);
     } else {
@@ -93,12 +94,29 @@ final class ExtendedAttributes {
       throws SkerryException, FuseFailure {
     ByteArrayOutputStream names = new ByteArrayOutputStream();
     if (has(node)) {
-      for (String name : attributes().list(surface.path(node))) {
+      List<String> all = new ArrayList<>(attributes().list(surface.path(node)));
+      all.addAll(aclNames(node));
+      for (String name : all) {
         names.writeBytes(name.getBytes(StandardCharsets.UTF_8));
         names.write(0);
       }
     }
     reply.value(names.toByteArray(), list.size());
+  }
+
+  /// Newer tools look for lists here, and copy none that is not named.
+  private List<String> aclNames(Node node) throws SkerryException, FuseFailure {
+    List<String> names = new ArrayList<>();
+    if (surface.status(node).hasAcl()) {
+      AccessLists lists = attributes().acl(surface.path(node));
+      if (lists.access().stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK)) {
+        names.add(PosixAcl.ACCESS);
+      }
+      if (!lists.defaults().isEmpty()) {
+        names.add(PosixAcl.DEFAULT);
+      }
+    }
+    return names;
   }
 
   void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseFailure {
@@ -118,7 +136,7 @@ final class ExtendedAttributes {
           case REPLACE -> FileAttributes.Existing.MUST_EXIST;
           default -> throw new FuseFailure(Errno.EINVAL);
         };
-    attributes().set(surface.path(node), set.name(), value, existing);
+    attributes().set(surface.pathToChange(node), set.name(), value, existing);
   }
 
   void remove(Node node, Operation.RemoveExtendedAttribute remove)
@@ -131,6 +149,6 @@ final class ExtendedAttributes {
     if (!has(node)) {
       throw new FuseFailure(Errno.EPERM);
     }
-    attributes().remove(surface.path(node), remove.name());
+    attributes().remove(surface.pathToChange(node), remove.name());
   }
 }

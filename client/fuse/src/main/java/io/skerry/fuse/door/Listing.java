@@ -10,6 +10,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// An open directory: where somebody is in its listing, which is fetched page by page. The kernel
@@ -18,25 +19,33 @@ import org.jspecify.annotations.Nullable;
 final class Listing {
   private static final int DOTS = 2;
 
-  /// Many times what programs with little room are given at once.
-  private static final int KEPT_MAX = 1_024;
+  /// Entries of one answer, all of which the kernel may ask for again.
+  static final int GIVEN_MAX = 512;
+
+  private static final int KEPT_MAX = 2 * GIVEN_MAX;
 
   private final Surface surface;
   private final Node node;
+  private final LongSupplier changes;
+  private long changesBefore;
+  private boolean begun;
   private StepsBack<FileStatus> entries;
   private long position;
 
   /// Whether the caller may not search the directory.
   private boolean namesOnly;
 
-  Listing(Surface surface, Node node) {
+  /// @param changes counts those of this mount
+  Listing(Surface surface, Node node, LongSupplier changes) {
+    this.changes = changes;
     this.surface = surface;
     this.node = node;
     this.entries = new StepsBack<>(Collections.emptyIterator(), KEPT_MAX);
   }
 
   /// Fetches the first page; fails if the directory may not be listed.
-  void begin() throws SkerryException, FuseFailure {
+  private void begin() throws SkerryException, FuseFailure {
+    changesBefore = changes.getAsLong();
     String path = surface.nodes().path(node);
     DirectoryListing listing;
     try {
@@ -51,12 +60,13 @@ final class Listing {
     }
     entries = new StepsBack<>(listing.iterator(), KEPT_MAX);
     position = 0;
+    begun = true;
   }
 
   /// Goes to a place. The beginning is always a new listing, and so is what lies far back.
   void goTo(long wanted) throws SkerryException, FuseFailure {
-    if (wanted < position) {
-      if (wanted > 0 && entries.backTo(Math.max(0, wanted - DOTS))) {
+    if (wanted < position || !begun) {
+      if (begun && wanted > 0 && entries.backTo(Math.max(0, wanted - DOTS))) {
         position = wanted;
       } else {
         begin();
@@ -93,10 +103,12 @@ final class Listing {
     position++;
   }
 
-  /// What stands here; null for the two names that every directory has, and where nothing but names
-  /// is known.
+  /// What stands here; null for the two names that every directory has, where nothing but names is
+  /// known, and where it might undo for the kernel what this mount has changed since.
   @Nullable FileStatus status() {
-    return position < DOTS || namesOnly ? null : entries.present();
+    return position < DOTS || namesOnly || changes.getAsLong() != changesBefore
+        ? null
+        : entries.present();
   }
 
   DirectoryEntry entry() {

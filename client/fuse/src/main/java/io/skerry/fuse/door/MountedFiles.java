@@ -5,6 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.OpenedFiles;
+import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
@@ -12,6 +13,8 @@ import io.skerry.fuse.protocol.RequestHandler;
 import io.skerry.fuse.protocol.RequestHeader;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
 import java.util.function.Consumer;
 
 /// Answers every request of the kernel from the files of a cluster, each by the class for its kind.
@@ -44,7 +47,7 @@ public final class MountedFiles implements RequestHandler {
     try {
       switch (operation) {
         case Operation.OnNode onNode ->
-            onNode(
+            reaching(
                 face(callers.files(header), reply.moment()),
                 nodes.node(header.node()),
                 onNode,
@@ -54,6 +57,42 @@ public final class MountedFiles implements RequestHandler {
       }
     } catch (SkerryException e) {
       throw Errors.of(e);
+    } finally {
+      if (changes(operation)) {
+        directories.changed();
+      }
+    }
+  }
+
+  private static boolean changes(Operation operation) {
+    return switch (operation) {
+      case Operation.Link _,
+          Operation.Unlink _,
+          Operation.RemoveDirectory _,
+          Operation.Rename _,
+          Operation.SetAttributes _,
+          Operation.SetExtendedAttribute _,
+          Operation.RemoveExtendedAttribute _,
+          Operation.Write _,
+          Operation.CopyRange _,
+          Operation.Allocate _ ->
+          true;
+      case Operation.Flush _, Operation.Release _ -> true; // they commit
+      default -> false;
+    };
+  }
+
+  /// Whatever is no directory is reached by the name that it had last. If that is gone the kernel
+  /// is to look again: the caller may have come by another one, or want to make the file.
+  private void reaching(Face face, Node node, Operation.OnNode operation, Reply reply)
+      throws SkerryException, FuseFailure {
+    try {
+      onNode(face, node, operation, reply);
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY) {
+        throw new FuseFailure(Errno.ESTALE);
+      }
+      throw e;
     }
   }
 

@@ -106,7 +106,7 @@ final class NameOperations {
   void link(Node parent, Operation.Link link, Reply reply) throws SkerryException, FuseFailure {
     Node existing = surface.nodes().node(link.existing());
     String path = surface.nodes().path(parent, link.name());
-    FileStatus made = surface.files().createLink(path, surface.path(existing));
+    FileStatus made = surface.files().createLink(path, surface.pathToChange(existing));
     surface.entry(parent, link.name(), made, reply);
   }
 

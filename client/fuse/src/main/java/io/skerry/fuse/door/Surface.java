@@ -15,6 +15,7 @@ import io.skerry.fuse.tree.Known;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,16 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
   String path(Node node) throws FuseFailure {
     Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
     return number.isPresent() ? number.get() : nodes.path(node);
+  }
+
+  /// The same for a change, which must not hit another file that has taken the name since the
+  /// kernel looked. What happens between this look and the change is not seen.
+  String pathToChange(Node node) throws SkerryException, FuseFailure {
+    if (node.type() != FileType.DIRECTORY
+        && opened.of(node).flatMap(file -> file.byNumber(files)).isEmpty()) {
+      var _ = status(node);
+    }
+    return path(node);
   }
 
   /// A file as the service knows it now.
@@ -99,7 +110,7 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
     Instant mtime = file.flatMap(OpenedFile::changed).orElse(status.mtime());
     return new NodeAttributes(
         status.inode(),
-        file.map(OpenedFile::size).orElse(status.size()),
+        file.map(open -> open.size(status.size())).orElse(status.size()),
         Modes.bits(status.type()) | status.mode(),
         file.filter(OpenedFile::gone).isPresent() ? 0 : status.links(),
         status.uid(),
@@ -114,7 +125,7 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
   void entry(Node parent, String name, KeptStatus found, Reply reply) {
     Node node = nodes.lookedUp(parent, name, found.status());
     opened.of(node).ifPresent(file -> file.noticed(found.status()));
-    node.remember(new Known(parent.id(), name, files, moment, found));
+    nodes.remember(node, new Known(parent.id(), name, files, moment, found));
     allow(node, found, reply);
     reply.entry(node.id(), attributes(node, found.status()));
   }

@@ -45,11 +45,6 @@ public final class Node {
     keptUntilNanos = nanos;
   }
 
-  /// Remembers what a name of it answers.
-  public void remember(Known answer) {
-    known = Optional.of(answer);
-  }
-
   /// Which version of the content the kernel's pages are of; 0: not of one.
   public long pagesVersion() {
     return pagesVersion;

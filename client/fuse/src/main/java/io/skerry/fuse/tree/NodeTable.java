@@ -9,9 +9,11 @@ import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node.Link;
 import io.skerry.proto.types.FileType;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 
 /// All nodes that the kernel knows, and the names by which they are reached now. Directories are
 /// named by their numbers, whatever becomes of their names; what is in them by its name there. As
@@ -20,10 +22,14 @@ public final class NodeTable {
   /// The kernel's number of the root.
   public static final long ROOT = 1;
 
+  /// Answers are good for a moment, and larger than their nodes, which may be millions.
+  static final int REMEMBERED_MAX = 16_384;
+
   private final String rootPath;
   private final Map<Long, Node> byId = new HashMap<>();
   private final Map<Long, Node> byInode = new HashMap<>();
   private final Map<Link, Node> byLink = new HashMap<>();
+  private final SequencedSet<Node> remembering = new LinkedHashSet<>();
   private long lastId = ROOT;
 
   /// @param root the directory that is mounted
@@ -196,6 +202,15 @@ public final class NodeTable {
     if (byId.remove(node.id(), node)) {
       byInode.remove(node.inode(), node);
       forgetNames(node);
+    }
+  }
+
+  /// Remembers what a name of a node answers.
+  public synchronized void remember(Node node, Known answer) {
+    node.known = Optional.of(answer);
+    remembering.addLast(node);
+    if (remembering.size() > REMEMBERED_MAX) {
+      remembering.removeFirst().known = Optional.empty();
     }
   }
 
