@@ -25,7 +25,12 @@ final class AclChanges {
   }
 
   void remove(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
-    change(path, spec, AclChanges::without);
+    // There is nothing to remove of a default list that is not there, and none comes to be.
+    boolean defaults = !attributes.acl(path).defaults().isEmpty();
+    change(
+        path,
+        spec.stream().filter(it -> defaults || it.getScope() == AclEntryScope.ACCESS).toList(),
+        AclChanges::without);
   }
 
   /// Makes a list out of the one that is there and the entries that were given.

@@ -28,7 +28,8 @@ final class ExtendedAttributes {
     }
     Existing existing =
         create && replace ? Existing.ANY : create ? Existing.MUST_NOT_EXIST : Existing.MUST_EXIST;
-    Failures.doing(() -> attributes.set(path, name, value, existing));
+    byte[] bytes = value == null ? new byte[0] : value; // as by `setfattr` without a value
+    Failures.doing(() -> attributes.set(path, name, bytes, existing));
   }
 
   byte[] get(String path, String name) throws IOException {

@@ -24,13 +24,12 @@ final class Renames {
     if (source.equals(target)) {
       return found(source).filter(status -> !status.isDirectory()).isPresent();
     }
-    if (tried(source, target)) {
+    if (!ClusterPaths.isNamespace(target) && tried(source, target)) {
       return true;
     }
-    Optional<FileStatus> there = found(target);
-    return there.isPresent()
-        && there.get().isDirectory()
-        && tried(source, target + source.substring(source.lastIndexOf('/')));
+    String inside = target + source.substring(source.lastIndexOf('/'));
+    return found(target).filter(FileStatus::isDirectory).isPresent()
+        && (inside.equals(source) ? found(source).isPresent() : tried(source, inside));
   }
 
   private boolean tried(String source, String target) throws IOException {

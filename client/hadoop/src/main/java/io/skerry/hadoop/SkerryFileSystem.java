@@ -15,6 +15,7 @@ import org.apache.hadoop.fs.FileChecksum;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Options;
+import org.apache.hadoop.fs.ParentNotDirectoryException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
 import org.apache.hadoop.fs.PathHandle;
@@ -93,6 +94,48 @@ public final class SkerryFileSystem extends ClusterFileSystem {
     String file = writes(Operations.CREATE, path);
     Content.Creation how = new Content.Creation(permission.toShort(), umask(), overwrite, parents);
     return cluster().content().create(file, how);
+  }
+
+  /// For `FileContext`, which has applied a umask of its own.
+  @Override
+  @SuppressWarnings("deprecation")
+  protected FSDataOutputStream primitiveCreate(
+      Path path,
+      FsPermission permission,
+      EnumSet<CreateFlag> flags,
+      int bufferSize,
+      short replication,
+      long blockSize,
+      @Nullable Progressable progress,
+      Options.@Nullable ChecksumOpt checksum)
+      throws IOException {
+    boolean exists = exists(path);
+    CreateFlag.validate(path, exists, flags);
+    if (exists && flags.contains(CreateFlag.APPEND)) {
+      return append(path, bufferSize, progress);
+    }
+    boolean overwrite = flags.contains(CreateFlag.OVERWRITE);
+    Content.Creation how =
+        new Content.Creation(
+            permission.toShort(), umaskSparing(permission), overwrite, /* parents= */ true);
+    return cluster().content().create(writes(Operations.CREATE, path), how);
+  }
+
+  /// For `FileContext`, too.
+  @Override
+  @SuppressWarnings("deprecation")
+  protected void primitiveMkdir(Path path, FsPermission permission, boolean parents)
+      throws IOException {
+    if (!parents && !path.isRoot() && !getFileStatus(path.getParent()).isDirectory()) {
+      throw new ParentNotDirectoryException(path.getParent().toString());
+    }
+    String directory = writes(Operations.MKDIRS, path);
+    cluster().names().makeDirectories(directory, permission.toShort(), umaskSparing(permission));
+  }
+
+  /// Takes nothing of these rights away; it still counts for directories that are made above.
+  private int umaskSparing(FsPermission permission) {
+    return umask() & ~permission.toShort();
   }
 
   private int umask() {

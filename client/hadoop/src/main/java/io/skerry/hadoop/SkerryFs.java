@@ -3,9 +3,16 @@ package io.skerry.hadoop;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.DelegateToFileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.XAttrSetFlag;
+import org.apache.hadoop.fs.permission.AclEntry;
+import org.apache.hadoop.fs.permission.AclStatus;
+import org.apache.hadoop.fs.permission.FsAction;
 
 /// The same file system for users of `FileContext`; `fs.AbstractFileSystem.skerry.impl` names it.
 public final class SkerryFs extends DelegateToFileSystem {
@@ -26,5 +33,73 @@ public final class SkerryFs extends DelegateToFileSystem {
     checkPath(source);
     checkPath(target);
     ((SkerryFileSystem) fsImpl).renameOrFail(source, target, overwrite);
+  }
+
+  // Hadoop passes none of the following on by itself.
+
+  @Override
+  public void access(Path path, FsAction wanted) throws IOException {
+    fsImpl.access(path, wanted);
+  }
+
+  @Override
+  public void modifyAclEntries(Path path, List<AclEntry> entries) throws IOException {
+    fsImpl.modifyAclEntries(path, entries);
+  }
+
+  @Override
+  public void removeAclEntries(Path path, List<AclEntry> entries) throws IOException {
+    fsImpl.removeAclEntries(path, entries);
+  }
+
+  @Override
+  public void removeDefaultAcl(Path path) throws IOException {
+    fsImpl.removeDefaultAcl(path);
+  }
+
+  @Override
+  public void removeAcl(Path path) throws IOException {
+    fsImpl.removeAcl(path);
+  }
+
+  @Override
+  public void setAcl(Path path, List<AclEntry> entries) throws IOException {
+    fsImpl.setAcl(path, entries);
+  }
+
+  @Override
+  public AclStatus getAclStatus(Path path) throws IOException {
+    return fsImpl.getAclStatus(path);
+  }
+
+  @Override
+  public void setXAttr(Path path, String name, byte[] value, EnumSet<XAttrSetFlag> flags)
+      throws IOException {
+    fsImpl.setXAttr(path, name, value, flags);
+  }
+
+  @Override
+  public byte[] getXAttr(Path path, String name) throws IOException {
+    return fsImpl.getXAttr(path, name);
+  }
+
+  @Override
+  public Map<String, byte[]> getXAttrs(Path path) throws IOException {
+    return fsImpl.getXAttrs(path);
+  }
+
+  @Override
+  public Map<String, byte[]> getXAttrs(Path path, List<String> names) throws IOException {
+    return fsImpl.getXAttrs(path, names);
+  }
+
+  @Override
+  public List<String> listXAttrs(Path path) throws IOException {
+    return fsImpl.listXAttrs(path);
+  }
+
+  @Override
+  public void removeXAttr(Path path, String name) throws IOException {
+    fsImpl.removeXAttr(path, name);
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.command.PathWalk;
 import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.FeedBatch;
@@ -28,6 +29,7 @@ final class FeedSight {
   private final int namespace;
   private final InodeId root;
   private final Map<InodeId, Boolean> passable = new LinkedHashMap<>();
+  private final Map<InodeId, Optional<Inode>> named = new LinkedHashMap<>();
 
   FeedSight(StateReader state, Caller caller, int namespace, InodeId root) {
     this.state = state;
@@ -53,9 +55,15 @@ final class FeedSight {
 
   /// An inode that a name leads to.
   private Optional<Inode> inode(InodeId id) {
-    return state
-        .get(Inode.key(namespace, id))
-        .filter(it -> it.links() > 0 && (it.parent() != 0 || it.id().equals(InodeId.ROOT)));
+    return named.computeIfAbsent(
+        id, any -> state.get(Inode.key(namespace, id)).filter(this::reachable));
+  }
+
+  /// What lies in a removed tree keeps its name. A file with several knows only one of them.
+  private boolean reachable(Inode inode) {
+    return !inode.directory() && inode.links() > 1
+        ? inode.parent() != 0
+        : new PathWalk(state, caller).reachable(inode);
   }
 
   private boolean allowed(Inode inode, int bits) {

@@ -243,4 +243,15 @@ final class FeedTest {
         assertThrows(RejectedException.class, () -> page(ADMIN, watched.id(), page.last()));
     assertEquals(ErrorCode.STALE, gone.code());
   }
+
+  @Test
+  void whatHasHappenedInATreeIsToldAfterItWasRemoved() {
+    scene.directory(ALICE, "t", 0755);
+    Inode inner = scene.directory(ALICE, "t/a", 0755);
+    long place = place();
+    scene.file(ALICE, "t/a/f", 0644);
+    new TrashScene(scene).remove(ALICE, "t");
+    assertEquals(List.of("created t/a/f", "removed t"), seen(ALICE, InodeId.ROOT, place));
+    assertEquals(List.of("created f"), seen(ALICE, inner.id(), place));
+  }
 }

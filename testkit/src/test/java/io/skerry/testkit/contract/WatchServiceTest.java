@@ -3,6 +3,7 @@ package io.skerry.testkit.contract;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_CREATE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -197,6 +198,18 @@ class WatchServiceTest {
       assertThrows(
           AccessDeniedException.class,
           () -> bob.getPath(secret.toString()).register(service, ENTRY_CREATE));
+    }
+  }
+
+  @Test
+  void aKeyThatIsCancelledLeavesNoThread() throws Exception {
+    try (WatchService service = watching.newWatchService()) {
+      seen(home).register(service, ENTRY_CREATE).cancel();
+      await()
+          .until(
+              () ->
+                  Thread.getAllStackTraces().keySet().stream()
+                      .noneMatch(it -> it.getName().startsWith("skerry-watch")));
     }
   }
 }

@@ -174,6 +174,7 @@ final class SkerryWatchKey implements WatchKey {
   @Override
   public void cancel() {
     valid = false;
+    service.endUnwanted();
   }
 
   @Override

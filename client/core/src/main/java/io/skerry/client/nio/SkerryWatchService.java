@@ -133,6 +133,13 @@ final class SkerryWatchService implements WatchService, Closeable {
     }
   }
 
+  /// Ends the threads and feeds that no key needs any more.
+  synchronized void endUnwanted() {
+    List<WatchReader> unwanted = readers.values().stream().filter(it -> !it.wanted()).toList();
+    unwanted.forEach(WatchReader::close);
+    readers.values().removeAll(unwanted);
+  }
+
   /// A key has events that nobody knows of.
   void signal(SkerryWatchKey key) {
     signalled.offer(key);

@@ -130,9 +130,7 @@ final class Transfer {
 
   private void makeCopy(FileStatus original, String made) throws IOException {
     int mode = modeAlone(original);
-    if (sameNamespace()) {
-      to.cloneFile(sourcePath, made, mode);
-    } else {
+    if (!sameNamespace() || !cloned(made, mode)) {
       send(made, mode);
     }
     if (options.attributes()) {
@@ -142,6 +140,19 @@ final class Transfer {
         discard(made, e);
         throw e;
       }
+    }
+  }
+
+  /// False if it lies in more pieces than the service clones at once.
+  private boolean cloned(String made, int mode) throws SkerryException {
+    try {
+      to.cloneFile(sourcePath, made, mode);
+      return true;
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.FILE_TOO_LARGE) {
+        return false;
+      }
+      throw e;
     }
   }
 

@@ -45,6 +45,10 @@ final class WatchReader {
     return over;
   }
 
+  boolean wanted() {
+    return keys.stream().anyMatch(SkerryWatchKey::isValid);
+  }
+
   /// The key of a directory: the one that it has, if it is still good.
   SkerryWatchKey add(SkerryWatchKey wanted, Set<WatchEvent.Kind<?>> kinds, long since) {
     keys.removeIf(key -> !key.isValid());
