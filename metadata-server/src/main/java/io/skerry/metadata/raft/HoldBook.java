@@ -26,7 +26,7 @@ public final class HoldBook implements Holds {
 
   private final Duration life;
   private final LongSupplier nanoClock;
-  private final Map<File, Map<Long, Long>> files = new ConcurrentHashMap<>();
+  private final Map<File, Map<Long, Hold>> files = new ConcurrentHashMap<>();
   private final AtomicInteger holds = new AtomicInteger();
   private final Map<ChunkId, Long> chunks = new ConcurrentHashMap<>();
 
@@ -36,6 +36,10 @@ public final class HoldBook implements Holds {
   private volatile long fullUntilNanos;
 
   private record File(int namespace, InodeId inode) {}
+
+  /// @param again whether the session has opened the file while it held it. Its word that it has
+  ///   closed the file may then be older than that, so the hold ends by time alone.
+  private record Hold(long untilNanos, boolean again) {}
 
   /// @param life of a hold that is not stated again
   HoldBook(Duration life, LongSupplier nanoClock) {
@@ -72,14 +76,14 @@ public final class HoldBook implements Holds {
     if (unheard()) {
       return true;
     }
-    Map<Long, Long> holders = files.get(new File(namespace, inode));
+    Map<Long, Hold> holders = files.get(new File(namespace, inode));
     return holders != null && inForce(holders);
   }
 
-  private boolean inForce(Map<Long, Long> holders) {
+  private boolean inForce(Map<Long, Hold> holders) {
     long now = nanoClock.getAsLong();
-    for (long until : holders.values()) { // asked for every file that is to be purged
-      if (until - now > 0) {
+    for (Hold hold : holders.values()) { // asked for every file that is to be purged
+      if (hold.untilNanos() - now > 0) {
         return true;
       }
     }
@@ -88,7 +92,15 @@ public final class HoldBook implements Holds {
 
   @Override
   public void opened(int namespace, InodeId inode, long session) {
-    File file = new File(namespace, inode);
+    hold(new File(namespace, inode), session, /* opens= */ true);
+  }
+
+  /// A session says that it still has the file open.
+  public void stated(int namespace, InodeId inode, long session) {
+    hold(new File(namespace, inode), session, /* opens= */ false);
+  }
+
+  private void hold(File file, long session, boolean opens) {
     if (holds.get() >= FILES_MAX && !files.getOrDefault(file, Map.of()).containsKey(session)) {
       fullUntilNanos = end();
       return;
@@ -96,37 +108,41 @@ public final class HoldBook implements Holds {
     change(
         file,
         holders -> {
+          Hold before = holders.get(session);
+          Hold hold = new Hold(end(), before != null && (opens || before.again()));
           if (holders.isEmpty() || (holders.size() == 1 && holders.containsKey(session))) {
-            return Map.of(session, end()); // the usual case, which costs the least memory
+            return Map.of(session, hold); // the usual case, which costs the least memory
           }
-          Map<Long, Long> more = new HashMap<>(holders);
-          more.put(session, end());
+          Map<Long, Hold> more = new HashMap<>(holders);
+          more.put(session, hold);
           return more;
         });
   }
 
   /// A session no longer has the file open.
   public void closed(int namespace, InodeId inode, long session) {
-    drop(new File(namespace, inode), holder -> holder.getKey() == session);
+    drop(
+        new File(namespace, inode),
+        holder -> holder.getKey() == session && !holder.getValue().again());
   }
 
-  private void drop(File file, Predicate<Map.Entry<Long, Long>> which) {
+  private void drop(File file, Predicate<Map.Entry<Long, Hold>> which) {
     change(
         file,
         holders -> {
-          Map<Long, Long> rest = new HashMap<>(holders);
+          Map<Long, Hold> rest = new HashMap<>(holders);
           rest.entrySet().removeIf(which);
           return rest;
         });
   }
 
   /// Holders are read without a lock, so they are replaced and never changed.
-  private void change(File file, UnaryOperator<Map<Long, Long>> how) {
+  private void change(File file, UnaryOperator<Map<Long, Hold>> how) {
     files.compute(
         file,
         (same, holders) -> {
-          Map<Long, Long> before = holders == null ? Map.of() : holders;
-          Map<Long, Long> after = how.apply(before);
+          Map<Long, Hold> before = holders == null ? Map.of() : holders;
+          Map<Long, Hold> after = how.apply(before);
           holds.addAndGet(after.size() - before.size());
           return after.isEmpty() ? null : after;
         });
@@ -152,7 +168,7 @@ public final class HoldBook implements Holds {
   public void sweep() {
     long now = nanoClock.getAsLong();
     chunks.values().removeIf(until -> until - now <= 0);
-    Predicate<Map.Entry<Long, Long>> over = holder -> holder.getValue() - now <= 0;
+    Predicate<Map.Entry<Long, Hold>> over = holder -> holder.getValue().untilNanos() - now <= 0;
     files.forEach(
         (file, holders) -> {
           if (holders.entrySet().stream().anyMatch(over)) {

@@ -107,7 +107,7 @@ final class HoldCalls {
       return HeldFile.getDefaultInstance();
     }
     Inode inode = file.get();
-    book.opened(inode.namespace(), inode.id(), holder.session());
+    book.stated(inode.namespace(), inode.id(), holder.session());
     HeldFile.Builder held =
         HeldFile.newBuilder()
             .setCurrent(inode.version() == opened.version())

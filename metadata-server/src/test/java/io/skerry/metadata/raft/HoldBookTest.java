@@ -39,6 +39,20 @@ class HoldBookTest {
   }
 
   @Test
+  void wordOfAnEarlierCloseDoesNotEndALaterOpen() {
+    book.opened(1, FILE, 77);
+    book.stated(1, FILE, 77);
+    book.closed(1, FILE, 77);
+    assertFalse(book.held(1, FILE));
+    book.opened(1, FILE, 77);
+    book.opened(1, FILE, 77);
+    book.closed(1, FILE, 77);
+    assertTrue(book.held(1, FILE));
+    pass(10);
+    assertFalse(book.held(1, FILE));
+  }
+
+  @Test
   void aFileIsHeldUntilTheLastSessionHasClosedIt() {
     book.opened(1, FILE, 77);
     book.opened(1, FILE, 78);

@@ -1,5 +1,6 @@
 package io.skerry.storage.transfer;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -45,6 +46,9 @@ public final class PeerChannels implements AutoCloseable {
   public synchronized ManagedChannel channel(String address, String serverName) {
     ManagedChannel channel =
         channels.computeIfAbsent(new Peer(address, serverName), peer -> open(peer));
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.resetConnectBackoff(); // the pause is the caller's; gRPC's own grows to minutes
+    }
     if (channels.size() > CHANNELS_MAX) {
       Iterator<ManagedChannel> oldest = channels.values().iterator();
       ManagedChannel dropped = oldest.next();

@@ -24,7 +24,7 @@ class P2SoleFounderTest {
   @Test
   void withoutItsDataItWaitsForTheOthers() throws Exception {
     try (LocalCluster cluster =
-        LocalCluster.start(new ClusterSpec(1, 3, 1, "192m"), directory.resolve("cluster"))) {
+        LocalCluster.start(new ClusterSpec(1, 0, 1, "192m"), directory.resolve("cluster"))) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
       cli.succeed("mkdir", "/demo/before");
       Path data = cluster.server("m1").directory().resolve("data");

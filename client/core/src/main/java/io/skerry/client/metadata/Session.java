@@ -10,8 +10,10 @@ import java.util.function.LongSupplier;
 /// A lease with one metadata group and its request numbers. The server keeps the outcome of a
 /// number until it learns, from `answeredBelow` of a later request, that the caller has it.
 final class Session {
-  /// The server refuses more than 1,024; half of it leaves room for answers on their way.
   private static final int OUTSTANDING_MAX = 512;
+
+  /// The server refuses a number that is so far ahead of the oldest one without an answer.
+  private static final int WINDOW = 1_024;
 
   private final String scope;
   private final long id;
@@ -98,6 +100,7 @@ final class Session {
   RequestId begin() {
     places.acquireUninterruptibly();
     synchronized (this) {
+      awaitWindow();
       // The usual lease again, from now or from the end of the rest.
       renewedNanos += Math.min(restNanos, nanoClock.getAsLong() - renewedNanos);
       restNanos = 0;
@@ -111,11 +114,27 @@ final class Session {
     }
   }
 
+  /// Waits until the deadline of the oldest call at most.
+  private synchronized void awaitWindow() {
+    boolean interrupted = false;
+    while (!outstanding.isEmpty() && last + 1 - outstanding.first() >= WINDOW) {
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        interrupted = true; // the call will tell
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /// The caller has its answer, or was told that none will come: the number is never sent again.
   void answered(RequestId request) {
     synchronized (this) {
       usedNanos = nanoClock.getAsLong();
       outstanding.remove(request.getNumber());
+      notifyAll();
     }
     places.release();
   }

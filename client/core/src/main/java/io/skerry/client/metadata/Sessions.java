@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -30,6 +31,9 @@ public final class Sessions implements AutoCloseable {
   private static final long END_MILLIS = 1_000;
   private static final int RENEWALS_IN_LEASE = 3;
 
+  /// Further ones wait, one for each session at most.
+  private static final int RENEWALS_AT_ONCE = 64;
+
   /// What no namespace's name begins with.
   private static final String GROUP = "#";
 
@@ -39,6 +43,11 @@ public final class Sessions implements AutoCloseable {
   private final Map<String, Session> live = new ConcurrentHashMap<>();
   private final Map<String, Object> locks = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
+
+  /// A group that does not answer must not keep the sessions of others from being renewed.
+  private final ExecutorService renewals =
+      Timers.daemons("skerry-renewal", RENEWALS_AT_ONCE, Integer.MAX_VALUE);
+
   private boolean closed;
 
   public Sessions(MetadataRouter router) {
@@ -112,24 +121,31 @@ public final class Sessions implements AutoCloseable {
         if (e.code() == ErrorCode.LOCK_LOST) {
           locks.ifPresent(HeldLocks.Use::lost);
         }
-        if (e.code() != ErrorCode.SESSION_LOST) {
+        if (e.code() == ErrorCode.SESSION_LOST) {
+          lost(session);
+        }
+        if (e.code() != ErrorCode.SESSION_LOST && e.code() != ErrorCode.LOCK_LOST) {
           throw e;
         }
-        lost(session);
         if (e.mayHaveRun()) {
-          throw new CallFailedException(
-              ErrorCode.OUTCOME_UNKNOWN,
-              "the session ended before an answer came: the change may or may not have been made",
-              true,
-              e);
+          throw unknown(e);
         }
-        if (deadline.isExpired()) {
+        if (e.code() == ErrorCode.LOCK_LOST || deadline.isExpired()) {
           throw e;
         }
       } finally {
         session.answered(number);
       }
     }
+  }
+
+  /// Outcomes go with their session, as locks do.
+  private static CallFailedException unknown(CallFailedException cause) {
+    return new CallFailedException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        "the session ended before an answer came: the change may or may not have been made",
+        true,
+        cause);
   }
 
   HeldLocks heldLocks() {
@@ -254,7 +270,8 @@ public final class Sessions implements AutoCloseable {
       renewer = Optional.of(Timers.daemon("skerry-sessions"));
     }
     long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE);
-    var unused = renewer.get().schedule(() -> renew(session), pause, TimeUnit.MILLISECONDS);
+    Runnable due = () -> renewals.execute(() -> renew(session));
+    var unused = renewer.get().schedule(due, pause, TimeUnit.MILLISECONDS);
   }
 
   private void renew(Session session) {
@@ -316,6 +333,7 @@ public final class Sessions implements AutoCloseable {
       closed = true;
       held.close();
       renewer.ifPresent(ScheduledExecutorService::shutdownNow);
+      renewals.shutdownNow();
       ending = List.copyOf(live.values());
       live.clear();
     }

@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.Map;
 import java.util.Optional;
@@ -159,7 +160,17 @@ final class CallLine extends ClientCall.Listener<AnswerBatch> {
   public void onClose(Status status, Metadata trailers) {
     Status end =
         status.isOk() ? Status.UNAVAILABLE.withDescription("the server has hung up") : status;
-    end(end.asRuntimeException(trailers));
+    StatusRuntimeException failure = end.asRuntimeException(trailers);
+    // Said of one call these mean that it has not run; of a whole stream they do not.
+    boolean saysNotRun =
+        ErrorTrailer.detail(failure)
+            .map(detail -> ErrorCode.ofNumber(detail.getCode()))
+            .filter(code -> code == ErrorCode.BUSY || code == ErrorCode.NOT_LEADER)
+            .isPresent();
+    end(
+        saysNotRun
+            ? Status.UNAVAILABLE.withDescription(end.getDescription()).asRuntimeException()
+            : failure);
   }
 
   private void end(StatusRuntimeException failure) {

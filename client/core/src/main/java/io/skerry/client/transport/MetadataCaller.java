@@ -16,7 +16,7 @@ import io.skerry.proto.security.Behalf;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Makes calls to one metadata server: those on names, once there are several, on one stream for
 /// all threads (ADR 0034), everything else each on a stream of its own.
@@ -31,7 +31,7 @@ public final class MetadataCaller {
 
   private final ManagedChannel channel;
   private final Executor loop;
-  private final AtomicInteger calls = new AtomicInteger();
+  private final AtomicLong calls = new AtomicLong();
   private Optional<CallLine> line = Optional.empty();
 
   /// The server is of a version that has no streams of calls.

@@ -228,6 +228,12 @@ final class RoutingTest {
   }
 
   @Test
+  void p8ALostLockSaysNothingAboutAnEarlierAttempt() {
+    assertEquals(ErrorCode.LOCK_LOST, changeAfter(refused(ErrorCode.LOCK_LOST)));
+    assertEquals(ErrorCode.OUTCOME_UNKNOWN, changeAfter(lost(), refused(ErrorCode.LOCK_LOST)));
+  }
+
+  @Test
   void p8ALostRoleSaysNothingAboutAnEarlierAttempt() {
     Throwable noRole = ErrorTrailer.unexamined(ErrorCode.PERMISSION_DENIED, "no role");
     assertEquals(ErrorCode.PERMISSION_DENIED, changeAfter(noRole));

@@ -1,10 +1,13 @@
 package io.skerry.client.metadata;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -58,5 +61,19 @@ final class SessionRestTest {
     session.answered(request);
     session.renewed(sent, REST_MILLIS);
     assertFalse(session.rests());
+  }
+
+  @Test
+  void nobodyGetsANumberThatTheServerWouldRefuseForEver() throws Exception {
+    RequestId slow = session.begin();
+    for (int i = 1; i < 1_024; i++) {
+      session.answered(session.begin());
+    }
+    FutureTask<RequestId> next = new FutureTask<>(session::begin);
+    Thread thread = new Thread(next);
+    thread.start();
+    await().until(() -> next.isDone() || thread.getState() == Thread.State.WAITING);
+    session.answered(slow);
+    assertEquals(1_025, next.get().getAnsweredBelow());
   }
 }

@@ -68,11 +68,15 @@ public final class DelegationTable {
   public synchronized void lead(long term, Duration quiet) {
     cease();
     long now = nanoClock.getAsLong();
-    epoch++;
-    unseenFlights = 0;
-    changes.restart(now);
+    if (lastLease >>> TERM_SHIFT == term) {
+      changes.forget(now); // handing over has failed: what is in flight may still commit
+    } else {
+      epoch++;
+      unseenFlights = 0;
+      changes.restart(now);
+      lastLease = term << TERM_SHIFT;
+    }
     quietUntilNanos = now + quiet.toNanos();
-    lastLease = term << TERM_SHIFT;
     open = true;
   }
 

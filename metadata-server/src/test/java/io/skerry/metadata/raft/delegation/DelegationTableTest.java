@@ -358,4 +358,19 @@ class DelegationTableTest {
     pass(Duration.ofMillis(1));
     assertTrue(table.grant(lease, ADMIN_NAME, names, now).isPresent());
   }
+
+  @Test
+  void whatIsInFlightStaysSoWhenHandingOverFails() {
+    Flight flight = table.flight();
+    Command command = new MakeDirectory(scene.tick(), ADMIN, at("d/x"), Mode.of(0755));
+    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), command)).isPresent());
+    table.cease();
+    table.lead(3, Duration.ZERO);
+    pass(Duration.ofSeconds(2));
+    assertEquals(OptionalLong.empty(), look(begin(1, alice), "d"));
+    flight.over();
+    pass(Duration.ofSeconds(2));
+    assertTrue(look(begin(1, alice), "d").isPresent());
+  }
 }
