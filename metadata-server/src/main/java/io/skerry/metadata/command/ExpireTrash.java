@@ -24,8 +24,6 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
   /// Numbers of things that have left the trash in front of the oldest, after which it is noted.
   private static final long HOLES_MAX = 10_000;
 
-  private static final long AHEAD_SECONDS_MAX = 3_600;
-
   /// Whether the trash of a namespace is known to hold nothing.
   public static boolean empty(StateReader state, int namespace) {
     return last(state, Counter.Kind.TRASH_GONE, namespace)
@@ -43,17 +41,10 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     boolean due =
         oldest.isEmpty()
             || oldest.get(0).removedNanos() < before
-            || misdated(oldest.get(0), nowNanos)
             || oldest.get(0).number() - gone > HOLES_MAX;
     return due
         ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ROWS))
         : Optional.empty();
-  }
-
-  /// Whether it was removed under a clock that was far ahead; all behind it would wait for that
-  /// day.
-  private static boolean misdated(Trashed row, long nowNanos) {
-    return row.removedNanos() - nowNanos > AHEAD_SECONDS_MAX * NANOS_PER_SECOND;
   }
 
   @Override
@@ -64,17 +55,11 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     Trash trash = new Trash(state, nowNanos);
     List<Trashed> oldest = state.scan(Trashed.after(namespace, gone), rowsMax);
     boolean all = oldest.size() < rowsMax;
-    boolean emptied = all && oldest.stream().allMatch(row -> row.removedNanos() < beforeNanos);
-    if (TrashRoom.noted(state, namespace) && (enough || emptied)) {
+    if (TrashRoom.noted(state, namespace) && (enough || all)) {
       TrashRoom.forget(state, namespace);
     }
     for (Trashed row : oldest) {
       if (row.removedNanos() >= beforeNanos) {
-        if (beforeNanos != 0) { // a step that goes by the clock, which is then known to be right
-          oldest.stream()
-              .filter(it -> misdated(it, nowNanos))
-              .forEach(it -> state.put(it.removedAt(nowNanos)));
-        }
         return went(state, gone, row.number() - 1, 0);
       }
       trash.discard(row);

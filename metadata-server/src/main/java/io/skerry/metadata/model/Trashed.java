@@ -30,10 +30,6 @@ public record Trashed(
         Table.TRASH, new KeyBytes().int32(namespace).done(), key(namespace, number + 1).bytes());
   }
 
-  public Trashed removedAt(long nanos) {
-    return new Trashed(namespace, number, inode, parent, name, links, uid, nanos);
-  }
-
   @Override
   public RowKey<Trashed> key() {
     return key(namespace, number);

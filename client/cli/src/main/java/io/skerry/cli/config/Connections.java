@@ -5,6 +5,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.ContentCache;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
@@ -91,8 +92,14 @@ public final class Connections {
 
   /// A path without a cluster must not come to mean another one because of a URI beside it.
   private void requireSelected(String named) {
-    if (Collections.disjoint(
-        config(Optional.empty()).servers(), config(Optional.of(named)).servers())) {
+    List<String> servers = config(Optional.of(named)).servers();
+    boolean same;
+    try {
+      same = !Collections.disjoint(servers, config(Optional.empty()).servers());
+    } catch (ConfigurationException e) {
+      same = true; // they could mean no other
+    }
+    if (!same) {
       throw Failure.usage(
           "one command works in one cluster: paths that are no URIs do not mean " + named);
     }

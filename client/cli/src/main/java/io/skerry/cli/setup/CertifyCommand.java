@@ -17,8 +17,9 @@ import picocli.CommandLine.Parameters;
     name = "certify",
     header = "Make a certificate without the cluster, when those have ended that make tokens.",
     description =
-        "For an administrator who has not renewed his in time, and for metadata servers that were all"
-            + " switched off beyond the end of theirs. Everybody else joins again with a token.",
+        "For an administrator who has not renewed his in time, and for metadata servers that were"
+            + " all switched off beyond the end of theirs. Everybody else joins again with a"
+            + " token.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry certify admin admin /tmp/renewed --master-key /safe/master.key \\",

@@ -24,8 +24,10 @@ import java.util.concurrent.ThreadLocalRandom;
 /// it is complete.
 final class Download {
   private static final int BUFFER_BYTES = 256 * 1024;
+  private static final int OWNER_ALL = 0700;
+  private static final int OTHERS_WRITE = 022;
 
-  // Nobody else gets at what is being made; it has its own mode when it is complete.
+  // Nobody else reads a file or plants a name meanwhile; it has its own mode when it is complete.
   private static final FileAttribute<?> PRIVATE_FILE = permissions("rw-------");
   private static final FileAttribute<?> PRIVATE_DIRECTORY = permissions("rwx------");
   private static final Set<StandardOpenOption> NEW =
@@ -87,6 +89,7 @@ final class Download {
     }
     int mode = files.attributes().modeAlone(source);
     Files.createDirectory(target, PRIVATE_DIRECTORY);
+    Files.setAttribute(target, "unix:mode", (mode & ~OTHERS_WRITE) | OWNER_ALL);
     job.atEnd(() -> LocalEntry.set(target, mode, source.mtime(), false));
   }
 

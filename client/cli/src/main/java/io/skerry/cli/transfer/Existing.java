@@ -8,6 +8,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 
 /// What to do about targets that are there already.
 final class Existing {
@@ -18,13 +19,18 @@ final class Existing {
         ErrorCode.ALREADY_EXISTS, path, path + ": File exists (use -f to replace it)");
   }
 
+  /// Makes something under a name.
+  interface Making {
+    void at(String path) throws IOException;
+  }
+
   /// Makes what cannot be written over: a link, a special file, a clone.
   ///
-  /// @param force whether what has the name is removed
-  static void replace(FileSystem files, RemotePath target, boolean force, Job.Step make)
+  /// @param force whether what has the name gives way, once the new one is there
+  static void replace(FileSystem files, RemotePath target, boolean force, Making make)
       throws IOException {
     try {
-      make.run();
+      make.at(target.path());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
@@ -32,8 +38,18 @@ final class Existing {
       if (!force) {
         throw refused(target.path());
       }
-      files.delete(target.path());
-      make.run();
+      exchange(files, target.path(), make);
+    }
+  }
+
+  private static void exchange(FileSystem files, String path, Making make) throws IOException {
+    String fresh = path.substring(0, path.lastIndexOf('/')) + "/.skerry-" + UUID.randomUUID();
+    make.at(fresh);
+    try {
+      files.rename(fresh, path, /* replace= */ true);
+    } catch (SkerryException e) {
+      files.delete(fresh);
+      throw e;
     }
   }
 

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Names, modes, times and symbolic links are kept. TARGET follows the rules of cp: into it"
           + " when it is a directory, else as it.",
-      "Files lose set-id bits. With -f a symbolic link that has the name is replaced, not followed.",
+      "Files lose set-id bits. With -f a symbolic link that has the name is replaced, not"
+          + " followed.",
       "SOURCE - is standard input; then TARGET names the file.",
     },
     footerHeading = "%nExamples:%n",

@@ -6,6 +6,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.Links;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -106,9 +107,9 @@ final class RemoteCopy {
         });
   }
 
-  private void make(FileStatus source, RemotePath target, Job.Step make) throws IOException {
+  private void make(FileStatus source, RemotePath target, Existing.Making make) throws IOException {
     boolean force = job.options().force();
-    // By another way the target may be the source itself, which must not make room for its copy.
+    // By another way the target may be the source itself, or what a link that is copied leads to.
     if (force && same(source, target)) {
       throw Failure.of(source.path() + " and " + target + " are the same file");
     }
@@ -116,26 +117,38 @@ final class RemoteCopy {
   }
 
   private boolean same(FileStatus source, RemotePath target) throws IOException {
-    return source.path().startsWith('/' + target.names().getFirst() + '/')
-        && Existing.status(files, target).filter(it -> it.inode() == source.inode()).isPresent();
+    Optional<FileStatus> there = Existing.status(files, target);
+    if (there.isEmpty()) {
+      return false;
+    }
+    if (source.path().startsWith('/' + target.names().getFirst() + '/')
+        && there.get().inode() == source.inode()) {
+      return true;
+    }
+    try {
+      return source.isSymbolicLink()
+          && files.stat(source.path(), Links.FOLLOW).inode() == there.get().inode();
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      return false; // it leads nowhere
+    }
   }
 
   private void link(FileStatus source, RemotePath target) throws IOException {
     String to = source.linkTarget().orElse("");
-    make(source, target, () -> files.createSymbolicLink(target.path(), to));
+    make(source, target, at -> files.createSymbolicLink(at, to));
   }
 
   private void special(FileStatus source, RemotePath target) throws IOException {
     int mode = files.attributes().modeAlone(source);
-    make(
-        source,
-        target,
-        () -> files.createSpecial(target.path(), source.type(), mode, source.device()));
+    make(source, target, at -> files.createSpecial(at, source.type(), mode, source.device()));
   }
 
   private void share(FileStatus source, RemotePath target) throws IOException {
     int mode = NewFile.mode(files.attributes().modeAlone(source));
-    make(source, target, () -> files.cloneFile(source.path(), target.path(), mode));
+    make(source, target, at -> files.cloneFile(source.path(), at, mode));
     if (preserve) {
       files.setTimes(target.path(), Optional.empty(), Optional.of(source.mtime()));
     }

@@ -90,8 +90,7 @@ final class Upload {
 
   private void link(LocalEntry entry, RemotePath target) throws IOException {
     String to = Files.readSymbolicLink(entry.path()).toString();
-    Existing.replace(
-        files, target, job.options().force(), () -> files.createSymbolicLink(target.path(), to));
+    Existing.replace(files, target, job.options().force(), at -> files.createSymbolicLink(at, to));
     files.setTimes(target.path(), Optional.empty(), Optional.of(entry.mtime()));
   }
 

@@ -15,20 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Listings. A place in a listing is the number of entries before it; whoever goes back to the
 /// beginning gets a fresh one.
 final class DirectoryOperations {
-  private static final int READ = 4;
-
   private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
-  private final AtomicLong changes = new AtomicLong();
+  private final OwnChanges changes;
 
-  /// This mount has changed something, which attributes in listings that have begun may not show.
-  void changed() {
-    changes.incrementAndGet();
+  DirectoryOperations(OwnChanges changes) {
+    this.changes = changes;
   }
 
   void open(Surface surface, Node node, Reply reply) throws SkerryException, FuseFailure {
-    var _ = surface.files().access(surface.nodes().path(node), READ);
-    Listing listing = new Listing(surface, node, changes::get);
+    Listing listing = new Listing(surface, node, changes);
+    listing.begin();
     long number = lastHandle.incrementAndGet();
     listings.put(number, listing);
     reply.opened(number, 0);

@@ -10,7 +10,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.io.UncheckedIOException;
 import java.util.Collections;
-import java.util.function.LongSupplier;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// An open directory: where somebody is in its listing, which is fetched page by page. The kernel
@@ -24,19 +24,22 @@ final class Listing {
 
   private static final int KEPT_MAX = 2 * GIVEN_MAX;
 
+  /// For so long what was fetched when the directory was opened does for its first reading.
+  private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Surface surface;
   private final Node node;
-  private final LongSupplier changes;
-  private long changesBefore;
-  private boolean begun;
+  private final OwnChanges changes;
+  private long filesBefore;
+  private long namesBefore;
+  private long begunNanos;
   private StepsBack<FileStatus> entries;
   private long position;
 
   /// Whether the caller may not search the directory.
   private boolean namesOnly;
 
-  /// @param changes counts those of this mount
-  Listing(Surface surface, Node node, LongSupplier changes) {
+  Listing(Surface surface, Node node, OwnChanges changes) {
     this.changes = changes;
     this.surface = surface;
     this.node = node;
@@ -44,8 +47,9 @@ final class Listing {
   }
 
   /// Fetches the first page; fails if the directory may not be listed.
-  private void begin() throws SkerryException, FuseFailure {
-    changesBefore = changes.getAsLong();
+  void begin() throws SkerryException, FuseFailure {
+    long files = changes.ofFiles();
+    long names = changes.ofNames(node.id());
     String path = surface.nodes().path(node);
     DirectoryListing listing;
     try {
@@ -60,13 +64,18 @@ final class Listing {
     }
     entries = new StepsBack<>(listing.iterator(), KEPT_MAX);
     position = 0;
-    begun = true;
+    filesBefore = files;
+    namesBefore = names;
+    begunNanos = System.nanoTime();
   }
 
   /// Goes to a place. The beginning is always a new listing, and so is what lies far back.
   void goTo(long wanted) throws SkerryException, FuseFailure {
-    if (wanted < position || !begun) {
-      if (begun && wanted > 0 && entries.backTo(Math.max(0, wanted - DOTS))) {
+    if (wanted == 0 && position == 0) {
+      refresh();
+    }
+    if (wanted < position) {
+      if (wanted > 0 && entries.backTo(Math.max(0, wanted - DOTS))) {
         position = wanted;
       } else {
         begin();
@@ -74,6 +83,20 @@ final class Listing {
     }
     while (position < wanted && hasNext()) {
       next();
+    }
+  }
+
+  /// The kernel does not tell when a directory is rewound that was not read yet.
+  private void refresh() throws SkerryException, FuseFailure {
+    if (changes.ofNames(node.id()) == namesBefore && System.nanoTime() - begunNanos < FRESH_NANOS) {
+      return;
+    }
+    try {
+      begin();
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) { // who has opened it may read it
+        throw e;
+      }
     }
   }
 
@@ -106,7 +129,7 @@ final class Listing {
   /// What stands here; null for the two names that every directory has, where nothing but names is
   /// known, and where it might undo for the kernel what this mount has changed since.
   @Nullable FileStatus status() {
-    return position < DOTS || namesOnly || changes.getAsLong() != changesBefore
+    return position < DOTS || namesOnly || changes.ofFiles() != filesBefore
         ? null
         : entries.present();
   }

@@ -15,6 +15,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /// Answers every request of the kernel from the files of a cluster, each by the class for its kind.
@@ -25,7 +26,8 @@ public final class MountedFiles implements RequestHandler {
   private final Accounts accounts;
   private final Face own;
   private final ContentOperations contents;
-  private final DirectoryOperations directories = new DirectoryOperations();
+  private final OwnChanges changes = new OwnChanges();
+  private final DirectoryOperations directories = new DirectoryOperations(changes);
 
   /// @param callers tells who makes a request
   /// @param root the directory that is mounted
@@ -44,6 +46,9 @@ public final class MountedFiles implements RequestHandler {
 
   @Override
   public void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
+    boolean commits =
+        operation instanceof Operation.Release release
+            && contents.writes(OptionalLong.of(release.handle()));
     try {
       switch (operation) {
         case Operation.OnNode onNode ->
@@ -58,28 +63,8 @@ public final class MountedFiles implements RequestHandler {
     } catch (SkerryException e) {
       throw Errors.of(e);
     } finally {
-      if (changes(operation)) {
-        directories.changed();
-      }
+      changes.count(header.node(), operation, commits);
     }
-  }
-
-  private static boolean changes(Operation operation) {
-    return switch (operation) {
-      case Operation.Link _,
-          Operation.Unlink _,
-          Operation.RemoveDirectory _,
-          Operation.Rename _,
-          Operation.SetAttributes _,
-          Operation.SetExtendedAttribute _,
-          Operation.RemoveExtendedAttribute _,
-          Operation.Write _,
-          Operation.CopyRange _,
-          Operation.Allocate _ ->
-          true;
-      case Operation.Flush _, Operation.Release _ -> true; // they commit
-      default -> false;
-    };
   }
 
   /// Whatever is no directory is reached by the name that it had last. If that is gone the kernel

@@ -38,11 +38,15 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
   /// The same for a change, which must not hit another file that has taken the name since the
   /// kernel looked. What happens between this look and the change is not seen.
   String pathToChange(Node node) throws SkerryException, FuseFailure {
-    if (node.type() != FileType.DIRECTORY
-        && opened.of(node).flatMap(file -> file.byNumber(files)).isEmpty()) {
-      var _ = status(node);
+    Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
+    if (number.isPresent()) {
+      return number.get();
     }
-    return path(node);
+    String path = nodes.path(node);
+    if (node.type() != FileType.DIRECTORY && files.stat(path).inode() != node.inode()) {
+      throw new FuseFailure(Errno.ESTALE);
+    }
+    return path;
   }
 
   /// A file as the service knows it now.
