@@ -18,7 +18,7 @@ public record OpenForWrite(
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
-    Permissions.require(state, caller, file, Permissions.WRITE);
+    new WriteRight(caller, target, demand.session()).require(state, file);
     ChunkAllocation allocation = new ChunkAllocation(state, caller);
     if (!Permissions.ownerOrSuperuser(caller, file)) {
       allocation.hold(demand.session(), file);

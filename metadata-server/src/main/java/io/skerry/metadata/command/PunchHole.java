@@ -8,8 +8,15 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Takes bytes out of the middle of a file; they read as zeros from then on and its size stays.
 /// Outcome: inode, version.
-public record PunchHole(long nowNanos, Caller caller, FileTarget target, long offset, long length)
+///
+/// @param session that asks; 0: none
+public record PunchHole(
+    long nowNanos, Caller caller, FileTarget target, long offset, long length, long session)
     implements NamespaceCommand {
+  public PunchHole(long nowNanos, Caller caller, FileTarget target, long offset, long length) {
+    this(nowNanos, caller, target, offset, length, 0);
+  }
+
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     if (offset < 0 || length <= 0) {
@@ -17,7 +24,7 @@ public record PunchHole(long nowNanos, Caller caller, FileTarget target, long of
           ErrorCode.INVALID_ARGUMENT, "No hole of " + length + " bytes at " + offset);
     }
     Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
-    Permissions.require(state, caller, file, Permissions.WRITE);
+    new WriteRight(caller, target, session).require(state, file);
     long end = length > file.size() - offset ? file.size() : offset + length;
     if (offset < end) {
       new FileContent(state, file, nowNanos).cut(offset, end);

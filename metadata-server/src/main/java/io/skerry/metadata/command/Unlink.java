@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Removes the name of a file or symbolic link. Outcome: the inode, its number in the trash or 0.
 ///
-/// @param only what the name must stand for; empty: whatever it does
+/// @param only what the name must stand for, and nobody else be writing to; empty: whatever it does
 public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<Content> only)
     implements NamespaceCommand {
   /// A content that a file had.
@@ -33,6 +33,9 @@ public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<C
     }
     if (only.filter(it -> !it.equals(new Content(child.id(), child.version()))).isPresent()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
+    }
+    if (only.isPresent() && state.holds().shared(child.namespace(), child.id())) {
+      throw new RejectedException(ErrorCode.VERSION_CONFLICT, "Somebody else has opened it");
     }
     long number = new Trash(state, nowNanos).remove(caller, entry, child);
     return Outcome.done(child.id().value(), number);

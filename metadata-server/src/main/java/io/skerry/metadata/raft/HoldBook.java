@@ -95,6 +95,21 @@ public final class HoldBook implements Holds {
     hold(new File(namespace, inode), session, /* opens= */ true);
   }
 
+  @Override
+  public void made(int namespace, InodeId inode, long session) {
+    File file = new File(namespace, inode);
+    if (files.containsKey(file)) {
+      change(file, holders -> Map.of());
+    }
+    opened(namespace, inode, session);
+  }
+
+  @Override
+  public boolean shared(int namespace, InodeId inode) {
+    Map<Long, Hold> holders = files.getOrDefault(new File(namespace, inode), Map.of());
+    return holders.size() > 1 || holders.values().stream().anyMatch(Hold::again);
+  }
+
   /// A session says that it still has the file open.
   public void stated(int namespace, InodeId inode, long session) {
     hold(new File(namespace, inode), session, /* opens= */ false);

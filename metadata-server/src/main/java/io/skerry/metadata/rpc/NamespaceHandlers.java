@@ -320,7 +320,8 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 ask.caller(),
                 ask.target(),
                 Translation.size(request.getOffset()),
-                Translation.size(request.getLength())));
+                Translation.size(request.getLength()),
+                request.getId().getSession()));
   }
 
   @Override

@@ -31,4 +31,15 @@ public interface Holds {
 
   /// A session has opened the file for writing.
   void opened(int namespace, InodeId inode, long session);
+
+  /// A session has made the file and has it open. Who held its number before did so by a command
+  /// that was not committed.
+  default void made(int namespace, InodeId inode, long session) {
+    opened(namespace, inode, session);
+  }
+
+  /// Whether the file is known to have been opened more than once, and may still be open so.
+  default boolean shared(int namespace, InodeId inode) {
+    return false;
+  }
 }

@@ -53,6 +53,16 @@ class HoldBookTest {
   }
 
   @Test
+  void aFileIsSharedFromItsSecondOpenOnButNotByACreationThatWasTriedTwice() {
+    book.made(1, FILE, 78);
+    book.made(1, FILE, 77);
+    book.made(1, FILE, 77);
+    assertFalse(book.shared(1, FILE));
+    book.opened(1, FILE, 78);
+    assertTrue(book.shared(1, FILE));
+  }
+
+  @Test
   void aFileIsHeldUntilTheLastSessionHasClosedIt() {
     book.opened(1, FILE, 77);
     book.opened(1, FILE, 78);

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
@@ -88,7 +91,9 @@ class HostileTreesTest {
     cli.succeed("ln", "-s", "from", "/demo/alias");
     List<String> ontoItself = List.of("cp", "-f", "--reflink", "/demo/from/f", "/demo/alias/f");
     assertTrue(cli.run(ontoItself).err().contains("the same file"));
-    cli.succeed("stat", "/demo/from/f");
+    List<String> linkOntoItsFile = List.of("cp", "-f", "/demo/from/l", "/demo/from/f");
+    assertTrue(cli.run(linkOntoItsFile).err().contains("the same file"));
+    cli.succeed("cat", "/demo/from/f");
   }
 
   @Test
@@ -105,5 +110,19 @@ class HostileTreesTest {
     assertEquals(
         2, cli.run(List.of("-C", "far", "rm", "/demo/a", "skerry://test/demo/b")).exitCode());
     cli.succeed("mv", "/demo/a", "skerry://test/demo/b");
+  }
+
+  @Test
+  void whoGivesUpANewFileLeavesItToWhoWritesItToo() throws IOException {
+    CreateOptions force = CreateOptions.defaults().overwriting();
+    try (Skerry one = cluster.connect("alice");
+        Skerry other = cluster.connect("alice")) {
+      FileWriter first = one.files().create("/demo/both", force);
+      try (FileWriter second = other.files().create("/demo/both", force)) {
+        first.abort();
+        second.write(new byte[] {'x'});
+      }
+    }
+    assertEquals("x", cli.succeed("cat", "/demo/both"));
   }
 }

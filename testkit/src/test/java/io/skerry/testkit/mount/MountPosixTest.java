@@ -158,7 +158,17 @@ class MountPosixTest extends MountScene {
     files().attributes().setDefaultAcl(remote, files().attributes().acl(remote).access());
     // By the number of listxattr: the tools that would show it need not be installed.
     int call = System.getProperty("os.arch").equals("aarch64") ? 11 : 194;
-    String perl = "$p = '.'; $b = ' ' x 99; syscall(%d, $p, $b, 99); print $b =~ /([\\w.]+)/";
-    assertEquals("system.posix_acl_default", said(folder, "perl", "-e", perl.formatted(call)));
+    String perl =
+        "$p = '.'; $b = ' ' x 99; syscall($ARGV[0] + 0, $p, $b, 99); print $b =~ /([\\w.]+)/";
+    assertEquals(
+        "system.posix_acl_default", said(folder, "perl", "-e", perl, Integer.toString(call)));
+  }
+
+  @Test
+  void whoHasMadeAFileThatNobodyMayWriteAppendsToIt() throws Exception {
+    String perl =
+        "use Fcntl; sysopen F, 'log', O_CREAT|O_WRONLY|O_APPEND, 0444; print F 'x'; close F or die";
+    said(folder("one"), "perl", "-e", perl);
+    assertEquals(1, stored("log").length);
   }
 }

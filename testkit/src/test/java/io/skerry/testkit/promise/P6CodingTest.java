@@ -71,13 +71,7 @@ class P6CodingTest {
         assertReadable(alice);
         // Three chunks in six fragments, one in three copies.
         awaitChunks(cluster, 3 * 6 + 3);
-        byte[] before = written.get("/demo/large");
-        append(alice, "/demo/large"); // the reader's version is gone, and so are its copies
-        byte[] all = new byte[LARGE];
-        for (int at = 0; at < all.length; ) {
-          at += reader.read(at, all, at, all.length - at);
-        }
-        assertArrayEquals(before, all);
+        readsOnWhenItsVersionGoes(alice, reader);
       }
 
       cluster.kill("s1");
@@ -100,6 +94,16 @@ class P6CodingTest {
       everythingGoesWithTheFiles(cluster, alice);
       aMissingFragmentIsAProblem(cluster, admin);
     }
+  }
+
+  private void readsOnWhenItsVersionGoes(Skerry alice, FileReader reader) throws IOException {
+    byte[] before = written.get("/demo/large");
+    append(alice, "/demo/large"); // the reader's version is gone, and so are its copies
+    byte[] all = new byte[LARGE];
+    for (int at = 0; at < all.length; ) {
+      at += reader.read(at, all, at, all.length - at);
+    }
+    assertArrayEquals(before, all);
   }
 
   private void append(Skerry alice, String file) throws IOException {

@@ -361,4 +361,12 @@ public final class ContentCalls {
   private static FileRef reference(RemotePath path, long inode) {
     return FileRef.newBuilder().setNamespace(path.namespace()).setBase(inode).build();
   }
+
+  long size(RemotePath path) throws SkerryException {
+    StatRequest request = StatRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build();
+    return calls
+        .query(path, NamespaceServiceGrpc.getStatMethod(), request)
+        .getAttributes()
+        .getSize();
+  }
 }

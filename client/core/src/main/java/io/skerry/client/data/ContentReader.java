@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Reads one version of a file, from any position and from any thread.
 public final class ContentReader {
@@ -36,6 +37,7 @@ public final class ContentReader {
   private final Set<RangeFetch> awaited = ConcurrentHashMap.newKeySet();
 
   private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean renewalWaits = new AtomicBoolean();
   private volatile boolean closed;
 
   private ContentReader(
@@ -44,7 +46,7 @@ public final class ContentReader {
     this.context = context;
     this.path = path;
     this.status = status;
-    this.hold = new ReadHold(context, path, status, opened, this::keepWhatLapses);
+    this.hold = new ReadHold(context, path, status, opened, this::told);
     pages.add(ExtentPage.of(path, opened, 0));
   }
 
@@ -323,12 +325,22 @@ public final class ContentReader {
     }
   }
 
+  /// Holding chunks cannot wait. Asking where they lie now can, and may be due for every open file.
+  private void told() {
+    if (hold.gone()) {
+      keepWhatLapses();
+    } else if (!renewalWaits.getAndSet(true)) {
+      context.open().later(this::keepWhatLapses);
+    }
+  }
+
   /// States again, while the version is gone, that its chunks are read. Of a version that is still
   /// there and lies in other chunks now these are asked for.
   private void keepWhatLapses() {
+    renewalWaits.set(false);
     List<ExtentPage> held;
     synchronized (this) {
-      held = pages.stream().filter(hold::lapses).toList();
+      held = pages.stream().filter(page -> !closed && hold.lapses(page)).toList();
     }
     for (ExtentPage page : held) {
       try {

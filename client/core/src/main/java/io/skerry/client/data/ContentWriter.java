@@ -174,7 +174,15 @@ public final class ContentWriter {
     if (waiting.isPresent()) {
       PendingChunk chunk = waiting.get();
       waiting = Optional.empty();
-      stored.add(chunk.settle());
+      try {
+        stored.add(chunk.settle());
+      } catch (RuntimeException | Error e) {
+        // The chunk is gone: a later commit would have a hole.
+        failure =
+            Optional.of(
+                new SkerryException(ErrorCode.INTERNAL, path.toString(), path + ": " + e, e));
+        throw e;
+      }
     }
   }
 
@@ -231,7 +239,7 @@ public final class ContentWriter {
           ManyExtents.truncate(
               size,
               part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
-              commits::sizeBefore));
+              () -> context.calls().size(hold.byNumber())));
     } catch (SkerryException e) {
       throw sticking(e);
     }

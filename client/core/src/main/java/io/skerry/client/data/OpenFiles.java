@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,9 @@ public final class OpenFiles implements AutoCloseable {
   private Optional<Future<?>> next = Optional.empty();
   private long pauseMillis = Long.MAX_VALUE;
   private boolean ended;
+
+  /// Has one task for each open file at most.
+  private final ExecutorService later = Timers.daemons("skerry-extents", 1, Integer.MAX_VALUE);
 
   private record File(String namespace, long inode) {
     static File of(Open open) {
@@ -199,6 +203,13 @@ public final class OpenFiles implements AutoCloseable {
     }
   }
 
+  /// Does something that must not keep the service from being told in time.
+  synchronized void later(Runnable task) {
+    if (!ended) {
+      later.execute(task);
+    }
+  }
+
   /// Tells of one file at once.
   HeldFile tell(Open file) throws SkerryException {
     HoldFilesReply reply = calls.hold(file.path().namespace(), List.of(file.handle()), List.of());
@@ -209,6 +220,7 @@ public final class OpenFiles implements AutoCloseable {
   public synchronized void close() {
     ended = true;
     teller.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    later.shutdownNow();
     open.clear();
   }
 }

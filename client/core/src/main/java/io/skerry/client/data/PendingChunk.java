@@ -200,6 +200,11 @@ final class PendingChunk {
         return withBytes();
       }
       ChunkUpload last = upload.orElseThrow();
+      if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
+        last.cancel(); // the chunk may have gone with that session; its bytes are still here
+        last = again(Set.of());
+        upload = Optional.of(last);
+      }
       Optional<List<Receipt>> receipts = last.receipts();
       Set<Integer> failed = new TreeSet<>();
       Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);

@@ -1,6 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
 import io.skerry.client.SkerryException;
@@ -31,9 +32,11 @@ final class Opener {
           files.edit(located, opening.create() ? there : there.withoutCreating()));
     }
     if (opening.append()) {
-      // Made first, so that nobody else's file is taken for it; then opened as others open it.
-      files.edit(located, made).close();
-      return new Content.Edited(files.edit(located, made.appending().withoutCreating()));
+      // Made first, so that nobody else's file is taken for it; then opened again, whatever its
+      // mode.
+      try (FileEditor first = files.edit(located, made)) {
+        return new Content.Edited(files.edit(first.byNumber(), made.appending().withoutCreating()));
+      }
     }
     return new Content.Edited(files.edit(located, made));
   }

@@ -1,5 +1,6 @@
 package io.skerry.client.transport;
 
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -32,7 +33,7 @@ public final class ElapsedTime {
   /// forward counts as sleep: then leases are asked about once too often.
   public static long nanos() {
     while (true) {
-      Sleep before = SLEEP.get();
+      Sleep before = Objects.requireNonNull(SLEEP.get());
       // In this order a thread that is held up between the two sees no gain.
       long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - START_MILLIS);
       long awake = System.nanoTime() - START_NANOS;
