@@ -36,21 +36,28 @@ public final class CodedChunks {
 
   /// Whether every fragment is on a node that is up, as long as the cluster knows.
   public static boolean whole(StateReader state, Chunk chunk) {
-    return chunk.coded().filter(it -> atHand(state, chunk) == it.coding().fragments()).isPresent();
+    return chunk
+        .coded()
+        .filter(it -> fragmentsAtHand(state, chunk) == it.coding().fragments())
+        .isPresent();
   }
 
-  /// Whether enough fragments are on nodes that are up for the chunk to be read from them.
-  public static boolean readable(StateReader state, Chunk chunk) {
-    return chunk.coded().filter(it -> atHand(state, chunk) >= it.coding().data()).isPresent();
+  /// Of a chunk that has both: whether all fragments are to be had, or enough of them and no copy.
+  public static boolean betterThanCopies(StateReader state, Chunk chunk) {
+    return chunk.coded().isPresent()
+        && (whole(state, chunk)
+            || (!atHand(state, chunk)
+                && fragmentsAtHand(state, chunk) >= chunk.coded().get().coding().data()));
   }
 
-  private static long atHand(StateReader state, Chunk chunk) {
-    return fragments(state, chunk).stream()
-        .filter(
-            fragment ->
-                holders(state, fragment).stream()
-                    .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent()))
-        .count();
+  private static long fragmentsAtHand(StateReader state, Chunk chunk) {
+    return fragments(state, chunk).stream().filter(fragment -> atHand(state, fragment)).count();
+  }
+
+  private static boolean atHand(StateReader state, Chunk chunk) {
+    return holders(state, chunk).stream()
+        .filter(node -> !SweepStep.differs(state, chunk.pg(), node))
+        .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
   }
 
   /// Whether copies of a chunk were kept for a backup when it was cut into fragments. That backup

@@ -31,6 +31,12 @@ public record CreateToken(
           ErrorCode.ALREADY_EXISTS,
           "Metadata server " + name + " was removed; its name is not used again");
     }
+    boolean node = role == Role.STORAGE || role == Role.WORKER;
+    if (node
+        && state.scan(Node.all(), Integer.MAX_VALUE).stream()
+            .noneMatch(it -> it.name().equals(name))) {
+      RegisterNode.requireNoServer(state, name);
+    }
     if (!role.server() && state.get(User.key(name)).isEmpty()) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "No user " + name);
     }

@@ -55,7 +55,8 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     Trash trash = new Trash(state, nowNanos);
     List<Trashed> oldest = state.scan(Trashed.after(namespace, gone), rowsMax);
     boolean all = oldest.size() < rowsMax;
-    if (TrashRoom.noted(state, namespace) && (enough || all)) {
+    boolean emptied = all && oldest.stream().allMatch(row -> row.removedNanos() < beforeNanos);
+    if (TrashRoom.noted(state, namespace) && (enough || emptied)) {
       TrashRoom.forget(state, namespace);
     }
     for (Trashed row : oldest) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -23,6 +24,9 @@ public record RegisterNode(
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS, "Node " + name + " has role " + known.get().role().word());
     }
+    if (known.isEmpty()) {
+      requireNoServer(state, name);
+    }
     if (known.filter(node -> node.duty() == Node.Duty.REMOVED).isPresent()) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
@@ -38,5 +42,13 @@ public record RegisterNode(
       MapVersions.bump(state);
     }
     return Outcome.done((long) id);
+  }
+
+  /// `node remove` takes a name, and would hit the wrong one.
+  static void requireNoServer(Overlay state, String name) throws RejectedException {
+    if (state.get(Peer.key(name)).isPresent()) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS, name + " is the name of a metadata server; choose another");
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -171,8 +172,15 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
     return group.full().stream()
             .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
             .filter(node -> state.get(Debt.key(node, group.id(), chunk)).isEmpty())
+            .filter(node -> !differs(state, group.id(), node))
             .count()
         >= group.copies();
+  }
+
+  /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
+  /// vouches for no chunk.
+  public static boolean differs(StateReader state, int pg, int node) {
+    return state.get(Divergence.key(pg, node)).filter(Divergence::differs).isPresent();
   }
 
   /// Nodes that are to delete the chunk: those that are told so already, and this one.

@@ -95,7 +95,7 @@ public final class HealthCheck {
               ""));
     }
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
-    writable &= !ServerHealth.allFull(ledger.voters());
+    writable &= !ServerHealth.allFull(ledger.voters()) && !repair.anyOutOfReach();
     return new Report(
         writable ? status : Status.FAILED,
         problems,

@@ -1,6 +1,7 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.CodedChunks;
+import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
@@ -166,7 +167,8 @@ public final class RepairFacts {
             group == null
                 || CodedChunks.recoverable(state, chunk, node)
                 || group.full().stream()
-                    .filter(member -> member != node)
+                    .filter(
+                        member -> member != node && !SweepStep.differs(state, chunk.pg(), member))
                     .anyMatch(
                         member -> state.get(Debt.key(member, chunk.pg(), chunk.id())).isEmpty());
         count += elsewhere ? 0 : 1;

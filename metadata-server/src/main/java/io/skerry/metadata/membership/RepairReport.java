@@ -151,6 +151,16 @@ final class RepairReport {
     return problems;
   }
 
+  /// Whether there are copies of which none is on a node that is up.
+  boolean anyOutOfReach() {
+    return rows.placementGroups().stream()
+        .filter(group -> !group.striped() && !group.nodes().isEmpty())
+        .anyMatch(
+            group ->
+                group.nodes().stream()
+                    .noneMatch(node -> rows.node(node).filter(Node::up).isPresent()));
+  }
+
   /// Groups whose member was removed while no node could take its place.
   private Optional<HealthCheck.Problem> lacking() {
     List<PlacementGroup> lacking =

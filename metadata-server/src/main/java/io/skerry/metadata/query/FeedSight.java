@@ -1,7 +1,6 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.PathWalk;
 import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.FeedBatch;
@@ -55,15 +54,23 @@ final class FeedSight {
 
   /// An inode that a name leads to.
   private Optional<Inode> inode(InodeId id) {
-    return named.computeIfAbsent(
-        id, any -> state.get(Inode.key(namespace, id)).filter(this::reachable));
+    Optional<Inode> known = named.get(id);
+    if (known != null) {
+      return known;
+    }
+    named.put(id, Optional.empty()); // against a circle, which cannot be
+    Optional<Inode> found = state.get(Inode.key(namespace, id)).filter(this::reachable);
+    named.put(id, found);
+    return found;
   }
 
   /// What lies in a removed tree keeps its name. A file with several knows only one of them.
   private boolean reachable(Inode inode) {
-    return !inode.directory() && inode.links() > 1
-        ? inode.parent() != 0
-        : new PathWalk(state, caller).reachable(inode);
+    if (inode.id().equals(InodeId.ROOT) || inode.links() == 0 || inode.parent() == 0) {
+      return inode.id().equals(InodeId.ROOT);
+    }
+    return (!inode.directory() && inode.links() > 1)
+        || inode(new InodeId(inode.parent())).isPresent();
   }
 
   private boolean allowed(Inode inode, int bits) {

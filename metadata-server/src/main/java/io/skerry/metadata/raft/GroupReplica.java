@@ -114,10 +114,11 @@ public final class GroupReplica implements AutoCloseable {
         : Optional.of(leader.getEndpoint().toString());
   }
 
-  /// host:port of every voter, as of the newest committed change that is applied here; empty on a
-  /// new server that knows none yet.
+  /// host:port of every voter, as of the newest committed change that is applied here, or else as
+  /// the log has them; empty on a new server that knows none yet.
   public List<String> members() {
-    return events.members();
+    List<String> told = events.members();
+    return told.isEmpty() ? VoterChange.voters(node) : told;
   }
 
   /// host:port of everybody who follows without a vote, as of the newest change that came here.
@@ -138,7 +139,10 @@ public final class GroupReplica implements AutoCloseable {
     try {
       return Stream.concat(
               Stream.of(settings.self()),
-              node.listAlivePeers().stream().map(peer -> peer.getEndpoint().toString()))
+              // Raft takes everybody for alive at the beginning of a term.
+              node.listAlivePeers().stream()
+                  .map(peer -> peer.getEndpoint().toString())
+                  .filter(lease::answered))
           .distinct()
           .toList();
     } catch (IllegalStateException e) {

@@ -2,12 +2,15 @@ package io.skerry.metadata.raft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// How the members of a group change, by one server at a time. Raft lets one change run at a time
 /// and ends it when this replica ceases to lead, or when a new voter does not catch up.
@@ -53,8 +56,17 @@ public enum VoterChange {
 
   /// Raft tells the state machine of voters only.
   static List<String> learners(Node node) {
+    return inLog(node, Configuration::getLearners);
+  }
+
+  /// Nor does it tell of the first ones.
+  static List<String> voters(Node node) {
+    return inLog(node, Configuration::getPeers);
+  }
+
+  private static List<String> inLog(Node node, Function<Configuration, Collection<PeerId>> which) {
     return Optional.ofNullable(((NodeImpl) node).getCurrentConf()).stream()
-        .flatMap(configuration -> configuration.getLearners().stream())
+        .flatMap(configuration -> which.apply(configuration).stream())
         .map(server -> server.getEndpoint().toString())
         .toList();
   }

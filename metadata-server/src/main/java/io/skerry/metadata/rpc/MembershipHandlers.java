@@ -205,6 +205,8 @@ public final class MembershipHandlers
       return node;
     }
     Node node = known.get();
+    refuseTwin(node, request);
+    notePlace(root, node, request);
     boolean up = !request.getStopping();
     if (node.up() != up
         || !node.address().equals(request.getAddress())
@@ -216,6 +218,32 @@ public final class MembershipHandlers
       submit(root, new SetNodeState(node.id(), up, request.getAddress(), space));
     }
     return node.id();
+  }
+
+  /// Two disks would count as one member, and neither be whole. One that has moved waits a lease.
+  private void refuseTwin(Node node, HeartbeatRequest request) {
+    if (node.up()
+        && !node.address().equals(request.getAddress())
+        && leader.ledger().silence(node.id()).compareTo(leader.nodeLease()) < 0) {
+      throw new Failure(
+          ErrorCode.RETRY,
+          "a node %s runs at %s; stop one of the two".formatted(node.name(), node.address()));
+    }
+  }
+
+  /// Contents may be bound to a node's site, so only its rack can change.
+  private void notePlace(GroupReplica root, Node node, HeartbeatRequest request) {
+    Node.Place place = new Node.Place(request.getSite(), request.getRack());
+    if (!request.getStarting() || place.equals(node.place())) {
+      return;
+    }
+    if (!place.site().equals(node.place().site())) {
+      throw new Failure(
+          ErrorCode.ROLE_REFUSED,
+          "node %s is at site %s; to move it, drain it and join under another name"
+              .formatted(node.name(), node.place().site()));
+    }
+    submit(root, new RegisterNode(node.name(), node.role(), place, node.address(), node.space()));
   }
 
   private int submit(GroupReplica root, Command command) {

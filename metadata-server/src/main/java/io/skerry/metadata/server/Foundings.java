@@ -22,7 +22,13 @@ final class Foundings {
   }
 
   boolean has(int group) {
-    return Files.exists(note(group));
+    boolean founded = Files.exists(note(group));
+    if (founded && !Files.exists(config.data().resolve("group-" + group))) {
+      LOG.atWarn()
+          .addKeyValue("group", group)
+          .log("its data is gone; waits for another metadata server, else restore a backup");
+    }
+    return founded;
   }
 
   /// Notes the group once its log has an entry, which says who votes.

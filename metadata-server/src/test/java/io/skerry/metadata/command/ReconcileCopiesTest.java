@@ -115,6 +115,10 @@ class ReconcileCopiesTest {
         new ChunkReceipt(
             Scene.INCARNATION, chunk.pg(), 1, members.get(0), chunk.id(), 100, chunk.checksum());
     scene.done(new ConfirmTasks(members.get(0), List.of(), List.of(receipt)));
+    Divergence unsure = new Divergence(chunk.pg(), members.get(1), 5, true, 0, 1);
+    scene.done(new NoteDivergences(List.of(unsure), List.of()));
+    assertEquals(List.of(0L, 0L), reconcile(stranger, chunk.pg(), List.of(), copy));
+    scene.done(new NoteDivergences(List.of(), List.of(unsure.key())));
     assertEquals(List.of(0L, 1L), reconcile(stranger, chunk.pg(), List.of(), copy));
     Garbage row = scene.store().all(Garbage.class).get(0);
     assertEquals(List.of(stranger), row.nodes());

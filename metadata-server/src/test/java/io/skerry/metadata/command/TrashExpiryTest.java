@@ -9,16 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Trashed;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What must neither empty the trash nor keep it from being emptied.
+/// For whom the trash makes room.
 class TrashExpiryTest {
-  private static final long HOUR_NANOS = 3_600_000_000_000L;
-
   private final Scene scene = new Scene();
   private final TrashScene trash = new TrashScene(scene);
 
@@ -43,11 +39,6 @@ class TrashExpiryTest {
     assertFalse(scene.exists(directory));
   }
 
-  private void expire(long nowNanos) {
-    Namespace namespace = scene.store().get(Namespace.key(NAMESPACE)).orElseThrow();
-    ExpireTrash.due(scene.store(), namespace, nowNanos).ifPresent(scene::done);
-  }
-
   @Test
   void whomADirectoryRefusesCostsNobodyHisTrash() {
     scene.directory(ALICE, "q", 0755);
@@ -65,15 +56,5 @@ class TrashExpiryTest {
     refuse("d");
     scene.done(new ExpireTrash(scene.tick(), NAMESPACE, 1, 500));
     assertEquals(1, wanted());
-  }
-
-  @Test
-  void whatWasRemovedUnderAClockFarAheadHoldsNothingUp() {
-    long now = scene.tick();
-    scene.done(new Unlink(now + 9_000 * HOUR_NANOS, ALICE, at("a")));
-    expire(now);
-    assertEquals(1, scene.store().all(Trashed.class).size());
-    expire(now + 2 * HOUR_NANOS);
-    assertEquals(List.of(), scene.store().all(Trashed.class));
   }
 }

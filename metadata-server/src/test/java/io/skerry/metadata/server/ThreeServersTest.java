@@ -298,6 +298,24 @@ final class ThreeServersTest {
                     .build()));
     assertRefused(
         ErrorCode.ROLE_REFUSED, () -> heartbeat(node, beat.toBuilder().setName("s2").build()));
+    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "m1"));
+    HeartbeatRequest.Builder starts =
+        beat.toBuilder().setStarting(true).setClockMillis(System.currentTimeMillis());
+    assertEquals(reply.getNode(), heartbeat(node, starts.setRack("r2").build()).getNode());
+    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(node, starts.setSite("b").build()));
+    HeartbeatRequest twin = beat.toBuilder().setAddress("127.0.0.1:2").build();
+    assertTrue(servers.<Boolean>onLeader(node, channel -> refusedAsTwin(channel, twin)));
+  }
+
+  private static boolean refusedAsTwin(Channel channel, HeartbeatRequest beat) {
+    try {
+      return StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(beat).getNode() == 0;
+    } catch (StatusRuntimeException e) {
+      if (String.valueOf(e.getMessage()).contains("stop one of the two")) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   private static HeartbeatReply heartbeat(MutualTls node, HeartbeatRequest beat)

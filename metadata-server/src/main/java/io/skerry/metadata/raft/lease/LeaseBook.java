@@ -84,6 +84,11 @@ public final class LeaseBook {
     }
   }
 
+  /// As leader: whether a peer has accepted anything in this term.
+  public synchronized boolean answered(String peer) {
+    return acknowledged.containsKey(peer);
+  }
+
   /// As leader: another replica is about to learn that this index is committed.
   public synchronized void publish(long committed) {
     published = Math.max(published, committed);
