@@ -22,7 +22,7 @@ import java.time.InstantSource;
 import java.util.List;
 
 /// A certificate without a running cluster, for when those have ended that it takes to get one (ADR
-/// 0089). Who has a server's data and the master key has the authority anyway.
+/// 0088). Who has a server's data and the master key has the authority anyway.
 ///
 /// @param role `admin` or `metadata`
 /// @param folder for the three files
