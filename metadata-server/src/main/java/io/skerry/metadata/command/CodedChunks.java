@@ -74,7 +74,12 @@ public final class CodedChunks {
     return chunk.isPresent()
         && fragments(state, chunk.get()).stream()
                 .filter(other -> !other.id().equals(fragment.id()))
-                .filter(other -> holders(state, other).stream().anyMatch(node -> node != without))
+                .filter(
+                    other ->
+                        holders(state, other).stream()
+                            .anyMatch(
+                                node ->
+                                    node != without && !SweepStep.differs(state, other.pg(), node)))
                 .count()
             >= chunk.get().coded().orElseThrow().coding().data();
   }

@@ -180,7 +180,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
   /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
   /// vouches for no chunk.
   public static boolean differs(StateReader state, int pg, int node) {
-    return state.get(Divergence.key(pg, node)).filter(Divergence::differs).isPresent();
+    return state.get(Divergence.key(pg, node)).filter(Divergence::mayLack).isPresent();
   }
 
   /// Nodes that are to delete the chunk: those that are told so already, and this one.

@@ -16,9 +16,6 @@ final class Pair {
   /// Answers in a row that must differ.
   private static final int DIFFERING = 2;
 
-  /// Chunks that may be kept; more are shown as a divergence that stays.
-  private static final int KEPT_MAX = 1_024;
-
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int PAUSE_SECONDS_MAX = 600;
 
@@ -141,7 +138,7 @@ final class Pair {
   }
 
   private void keep(ChunkId id) {
-    if (kept.size() < KEPT_MAX) {
+    if (kept.size() < Divergence.KEPT_MAX) {
       kept.add(id);
     }
   }

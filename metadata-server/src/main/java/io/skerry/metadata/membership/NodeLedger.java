@@ -115,6 +115,12 @@ public final class NodeLedger {
     heard.put(node, new Heard(System.nanoTime(), report));
   }
 
+  /// Whether a node has been heard within its lease, or may have been by the leader before.
+  public boolean leased(int node, Duration lease) {
+    begin();
+    return silence(node).compareTo(lease) < 0;
+  }
+
   public Duration silence(int node) {
     Heard last = heard.get(node);
     return since(last == null ? beginNanos : last.atNanos());

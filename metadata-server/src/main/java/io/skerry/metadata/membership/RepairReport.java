@@ -151,13 +151,15 @@ final class RepairReport {
     return problems;
   }
 
-  /// Whether there are copies of which none is on a node that is up.
+  /// Whether there are copies of which none is on a node that is up; one that is being filled has
+  /// none.
   boolean anyOutOfReach() {
     return rows.placementGroups().stream()
         .filter(group -> !group.striped() && !group.nodes().isEmpty())
         .anyMatch(
             group ->
                 group.nodes().stream()
+                    .filter(node -> !group.in(State.FILLING).contains(node))
                     .noneMatch(node -> rows.node(node).filter(Node::up).isPresent()));
   }
 

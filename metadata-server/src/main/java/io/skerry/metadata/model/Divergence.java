@@ -11,6 +11,15 @@ package io.skerry.metadata.model;
 public record Divergence(
     int pg, int node, long sinceMillis, boolean differs, int kept, int searches) implements Row {
 
+  /// Chunks that may be kept; more are shown as a divergence that stays.
+  public static final int KEPT_MAX = 1_024;
+
+  /// Whether the node may lack something: not if it differs by keeping more than can be noted, as
+  /// after a restore, which could go on for ever.
+  public boolean mayLack() {
+    return differs && kept < KEPT_MAX;
+  }
+
   public static RowKey<Divergence> key(int pg, int node) {
     return new RowKey<>(Table.DIVERGENCE, new KeyBytes().int32(pg).int32(node).done());
   }

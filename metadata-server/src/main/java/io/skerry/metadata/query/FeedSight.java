@@ -14,6 +14,8 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +25,14 @@ import java.util.Optional;
 final class FeedSight {
   private static final int LIST = Permissions.READ | Permissions.EXECUTE;
 
+  /// Nobody goes through more directories than that.
+  private static final int DEPTH_MAX = 8_192;
+
   private final StateReader state;
   private final Caller caller;
   private final int namespace;
   private final InodeId root;
-  private final Map<InodeId, Boolean> passable = new LinkedHashMap<>();
-  private final Map<InodeId, Optional<Inode>> named = new LinkedHashMap<>();
+  private final Map<InodeId, Passage> passages = new LinkedHashMap<>();
 
   FeedSight(StateReader state, Caller caller, int namespace, InodeId root) {
     this.state = state;
@@ -52,45 +56,61 @@ final class FeedSight {
     return true;
   }
 
-  /// An inode that a name leads to.
+  /// An inode that names lead to. What lies in a removed tree keeps its own; a file with several
+  /// knows only one of them.
   private Optional<Inode> inode(InodeId id) {
-    Optional<Inode> known = named.get(id);
-    if (known != null) {
-      return known;
-    }
-    named.put(id, Optional.empty()); // against a circle, which cannot be
-    Optional<Inode> found = state.get(Inode.key(namespace, id)).filter(this::reachable);
-    named.put(id, found);
-    return found;
+    return named(id)
+        .filter(
+            it ->
+                id.equals(InodeId.ROOT)
+                    || (!it.directory() && it.links() > 1)
+                    || passage(new InodeId(it.parent())) != Passage.GONE);
   }
 
-  /// What lies in a removed tree keeps its name. A file with several knows only one of them.
-  private boolean reachable(Inode inode) {
-    if (inode.id().equals(InodeId.ROOT) || inode.links() == 0 || inode.parent() == 0) {
-      return inode.id().equals(InodeId.ROOT);
-    }
-    return (!inode.directory() && inode.links() > 1)
-        || inode(new InodeId(inode.parent())).isPresent();
+  private Optional<Inode> named(InodeId id) {
+    return state
+        .get(Inode.key(namespace, id))
+        .filter(it -> it.links() > 0 && (it.parent() != 0 || it.id().equals(InodeId.ROOT)));
   }
 
   private boolean allowed(Inode inode, int bits) {
     return Permissions.allow(state, caller, inode, bits);
   }
 
-  /// Whether the caller can go through a directory that is there, and through all above it.
+  /// Whether the caller can go through a directory, and through all above it.
+  private enum Passage {
+    OPEN,
+    CLOSED,
+    GONE
+  }
+
   private boolean passable(InodeId id) {
-    Boolean known = passable.get(id);
-    if (known != null) {
-      return known;
+    return passage(id) == Passage.OPEN;
+  }
+
+  /// Goes up until something is known, and notes the whole way down again.
+  private Passage passage(InodeId directory) {
+    Deque<Inode> way = new ArrayDeque<>();
+    InodeId at = directory;
+    Passage passage = passages.get(at);
+    while (passage == null) {
+      Optional<Inode> next = named(at);
+      if (next.isEmpty() || way.size() == DEPTH_MAX) {
+        passage = next.isEmpty() ? Passage.GONE : Passage.CLOSED;
+      } else {
+        way.push(next.get());
+        InodeId above = new InodeId(next.get().parent());
+        passage = at.equals(InodeId.ROOT) ? Passage.OPEN : passages.get(above);
+        at = above;
+      }
     }
-    passable.put(id, false); // against a circle, which cannot be
-    boolean passes =
-        inode(id)
-            .filter(it -> allowed(it, Permissions.EXECUTE))
-            .filter(it -> id.equals(InodeId.ROOT) || passable(new InodeId(it.parent())))
-            .isPresent();
-    passable.put(id, passes);
-    return passes;
+    for (Inode step : way) {
+      if (passage == Passage.OPEN && !allowed(step, Permissions.EXECUTE)) {
+        passage = Passage.CLOSED;
+      }
+      passages.put(step.id(), passage);
+    }
+    return passage;
   }
 
   Glance on(FeedBatch batch) {

@@ -224,20 +224,20 @@ public final class MembershipHandlers
   private void refuseTwin(Node node, HeartbeatRequest request) {
     if (node.up()
         && !node.address().equals(request.getAddress())
-        && leader.ledger().silence(node.id()).compareTo(leader.nodeLease()) < 0) {
+        && leader.ledger().leased(node.id(), leader.nodeLease())) {
       throw new Failure(
           ErrorCode.RETRY,
           "a node %s runs at %s; stop one of the two".formatted(node.name(), node.address()));
     }
   }
 
-  /// Contents may be bound to a node's site, so only its rack can change.
+  /// Contents may be bound to a storage node's site, so only its rack can change.
   private void notePlace(GroupReplica root, Node node, HeartbeatRequest request) {
     Node.Place place = new Node.Place(request.getSite(), request.getRack());
     if (!request.getStarting() || place.equals(node.place())) {
       return;
     }
-    if (!place.site().equals(node.place().site())) {
+    if (node.role() == Role.STORAGE && !place.site().equals(node.place().site())) {
       throw new Failure(
           ErrorCode.ROLE_REFUSED,
           "node %s is at site %s; to move it, drain it and join under another name"

@@ -152,7 +152,8 @@ final class NodeCalls {
       throw new Failure(
           ErrorCode.NOT_PERMITTED,
           ("%d chunks would lose their last copy with node %s; start it once more, or delete files"
-                  + " and release the backups that hold them: skerry fsck --contents names these")
+                  + " and release the backups that hold them: skerry fsck --contents names these"
+                  + " (copies on nodes that health calls divergent do not count: wait for those)")
               .formatted(lost, node.name()));
     }
   }

@@ -59,7 +59,7 @@ public record Certification(String role, String name, Path folder) {
             .orElseThrow(() -> new Refusal("this server has never had the rows of group 0"))
             .cluster();
     Secret key = newest(root, Secret.Kind.AUTHORITY_KEY);
-    if (!keys.unwraps(key.wrapped())) {
+    if (!keys.unwraps(newest(root, Secret.Kind.MAC).wrapped())) {
       throw new Refusal("the master key is not that of cluster " + cluster);
     }
     boolean admin = role.equals(Role.ADMIN.word());

@@ -118,11 +118,10 @@ final class RemoteCopy {
 
   private boolean same(FileStatus source, RemotePath target) throws IOException {
     Optional<FileStatus> there = Existing.status(files, target);
-    if (there.isEmpty()) {
-      return false;
+    if (there.isEmpty() || !source.path().startsWith('/' + target.names().getFirst() + '/')) {
+      return false; // each namespace has its own numbers
     }
-    if (source.path().startsWith('/' + target.names().getFirst() + '/')
-        && there.get().inode() == source.inode()) {
+    if (there.get().inode() == source.inode()) {
       return true;
     }
     try {

@@ -49,8 +49,9 @@ class LocalPlanTest {
   @Test
   void deletingTouchesOnlyWhatDevMade() throws IOException {
     Files.writeString(folder.resolve("mine.txt"), "keep");
-    Files.createDirectories(folder.resolve("nodes/m1/data"));
     LocalLayout layout = new LocalLayout(folder);
+    layout.begin();
+    Files.createDirectories(folder.resolve("nodes/m1/data"));
 
     layout.delete();
 

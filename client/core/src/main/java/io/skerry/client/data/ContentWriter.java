@@ -301,12 +301,16 @@ public final class ContentWriter {
   }
 
   private void discard() {
-    hold.endUntold();
     commits.supply().end();
     filling.ifPresent(PendingChunk::abandon);
     waiting.ifPresent(PendingChunk::abandon);
     filling = Optional.empty();
     waiting = Optional.empty();
+    removeIfNew(); // while it is held here, the service can tell whether others hold it, too
+    hold.endUntold();
+  }
+
+  private void removeIfNew() {
     if (staysIfNew
         || !handle.created()
         || commits.status().isEmpty()
