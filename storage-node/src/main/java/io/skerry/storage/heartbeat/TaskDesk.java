@@ -30,9 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TaskDesk implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskDesk.class);
 
-  /// Each waits for two syncs of every chunk, and receives nothing meanwhile.
-  private static final int FETCH_THREADS = 4;
-
+  private static final int FETCH_THREADS = 2;
   private static final int FETCHES_WAITING_MAX = 256;
   private static final int DELETES_WAITING_MAX = 4_096;
 
