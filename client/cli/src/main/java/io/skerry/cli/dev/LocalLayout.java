@@ -115,13 +115,18 @@ public record LocalLayout(Path folder) {
   /// @throws Failure if things with its names were made by somebody else, as `skerry init` does
   void delete() throws IOException {
     Path begun = folder.resolve(BEGUN);
-    boolean ours = Files.exists(begun) || Files.exists(file());
-    for (String name : OURS) {
-      Path path = folder.resolve(name);
-      if (!ours && Files.exists(path)) {
-        throw Failure.of(path + " was not made by skerry dev, and stays; name another --dir");
+    if (!Files.exists(begun) && !Files.exists(file())) {
+      // A client that outlives its cluster may leave hints; they stand in nobody's way.
+      for (String name : OURS) {
+        Path path = folder.resolve(name);
+        if (!name.equals("hints") && Files.exists(path)) {
+          throw Failure.of(path + " was not made by skerry dev, and stays; name another --dir");
+        }
       }
-      delete(path);
+      return;
+    }
+    for (String name : OURS) {
+      delete(folder.resolve(name));
     }
     Files.deleteIfExists(begun);
   }
