@@ -8,6 +8,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -16,17 +17,24 @@ import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Goes some chunks further for the members of placement groups that come or go: a filling member
 /// gets a debt for each chunk, a surplus one is told to delete each that enough others hold. Sweeps
 /// that are equally far go on together, so that one pass serves them all. Outcome: 1 if there is
 /// more to look at now, otherwise 0.
 ///
-/// @param busy nodes that have enough to fetch; nothing is added for them now
-public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) implements Command {
+/// @param busy sweeps whose members have enough to fetch; nothing is added for them now
+public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
+    implements Command {
   /// Rows that one step changes at most, but for the sweeps themselves.
   private static final int ROWS_MAX = 8_000;
+
+  private static final int BUSY_PARTS = 8;
 
   /// What one sweep is for.
   private record Job(Sweep sweep, PlacementGroup group, State state) {
@@ -56,6 +64,23 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
     return sweeps.size() > wanted;
   }
 
+  /// Filling members whose nodes have so many copies to make, an eighth of them for that group.
+  /// What nobody can send for one group must not keep the node from others.
+  public static List<RowKey<Sweep>> busy(StateReader state, int debtsMax) {
+    int ofGroup = Math.ceilDiv(debtsMax, BUSY_PARTS);
+    Map<Integer, Boolean> nodes = new TreeMap<>();
+    List<RowKey<Sweep>> busy = new ArrayList<>();
+    for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+      for (int node : group.in(State.FILLING)) {
+        if (nodes.computeIfAbsent(node, id -> state.scan(Debt.of(id), debtsMax).size() == debtsMax)
+            && state.scan(Debt.of(node, group.id()), ofGroup).size() == ofGroup) {
+          busy.add(Sweep.key(group.id(), node));
+        }
+      }
+    }
+    return busy;
+  }
+
   private static boolean swept(Member member) {
     return member.state() == State.FILLING || member.state() == State.SURPLUS;
   }
@@ -72,6 +97,9 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
     }
     ChunkId behind = jobs.get(0).sweep().behind();
     List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(behind)), chunksMax);
+    Map<Integer, List<Job>> byGroup = new TreeMap<>();
+    jobs.forEach(
+        job -> byGroup.computeIfAbsent(job.group().id(), any -> new ArrayList<>()).add(job));
     int rows = state.size();
     boolean cut = false;
     ChunkId last = behind;
@@ -81,15 +109,17 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
         break;
       }
       last = chunk.id();
-      jobs.replaceAll(job -> concerns(job, chunk) ? look(state, job, chunk) : job);
+      Optional.ofNullable(byGroup.get(chunk.pg()))
+          .ifPresent(
+              its -> its.replaceAll(job -> concerns(job, chunk) ? look(state, job, chunk) : job));
     }
     boolean end = !cut && chunks.size() < chunksMax;
-    for (Job job : jobs) {
+    for (Job job : byGroup.values().stream().flatMap(List::stream).toList()) {
       if (end) {
         state.put(job.sweep().ended());
       } else if (job.sweep().behind().compareTo(last) < 0) {
         state.put(job.sweep().at(last));
-      } else {
+      } else if (state.get(job.sweep().key()).isEmpty()) {
         state.put(job.sweep());
       }
     }
@@ -100,6 +130,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
   /// have changed since.
   private List<Job> jobs(Overlay state) {
     List<PlacementGroup> groups = state.scan(PlacementGroup.all(), Integer.MAX_VALUE);
+    Set<RowKey<Sweep>> waiting = new TreeSet<>(busy);
     List<Job> jobs = new ArrayList<>();
     for (PlacementGroup group : groups) {
       for (Member member : group.members()) {
@@ -109,7 +140,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
                   .get(Sweep.key(group.id(), member.node()))
                   .filter(known -> known.isOf(member))
                   .orElseGet(() -> Sweep.begin(group.id(), member.node(), member.since()));
-          boolean waits = member.state() == State.FILLING && busy.contains(member.node());
+          boolean waits = member.state() == State.FILLING && waiting.contains(sweep.key());
           if (!sweep.done() && !waits) {
             jobs.add(new Job(sweep, group, member.state()));
           }
@@ -130,9 +161,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
   private static boolean concerns(Job job, Chunk chunk) {
     // Who fills already takes part in what is committed from then on.
     boolean before = job.state() != State.FILLING || chunk.epoch() < job.sweep().since();
-    return before
-        && job.group().id() == chunk.pg()
-        && job.sweep().behind().compareTo(chunk.id()) < 0;
+    return before && job.sweep().behind().compareTo(chunk.id()) < 0;
   }
 
   private Job look(Overlay state, Job job, Chunk chunk) {
@@ -152,6 +181,9 @@ public record SweepStep(long nowMillis, int chunksMax, List<Integer> busy) imple
     }
     if (owed) {
       state.delete(debt.key());
+    }
+    if (state.get(Garbage.key(chunk.id())).filter(row -> row.nodes().contains(node)).isPresent()) {
+      return job; // told in an earlier pass: its time would never come if each put it off
     }
     long notBefore = nowMillis + state.holds().lifeMillis();
     state.put(new Garbage(chunk.id(), chunk.pg(), notBefore, others(state, chunk.id(), node)));

@@ -38,7 +38,7 @@ public final class BalanceMonitor {
   /// The next moves; none while nodes are even, and while there is something to repair.
   List<PlacementGroup> plan(RootRows rows) {
     List<Node> nodes = rows.nodes().stream().map(this::asHeard).toList();
-    if (!BalancePlanner.uneven(nodes, rule)
+    if (!BalancePlanner.due(nodes, rows.placementGroups(), rule)
         || !BalancePlanner.whole(nodes, rows.placementGroups(), ledger::out)) {
       sizes.forget();
       return List.of();
@@ -77,7 +77,7 @@ public final class BalanceMonitor {
         .addKeyValue("pg", group.id())
         .addKeyValue("from", names(rows, group, State.MOVING))
         .addKeyValue("to", names(rows, group, State.FILLING))
-        .log("a placement group moves to an emptier node");
+        .log("a placement group moves to an emptier node, or to another site or rack");
   }
 
   private static List<String> names(RootRows rows, PlacementGroup group, State state) {

@@ -237,14 +237,9 @@ public final class GroupSteps {
     }
   }
 
-  /// Filling nodes that have enough to fetch.
-  private List<Integer> busy() {
+  private List<RowKey<Sweep>> busy() {
     try (View view = replica.appliedView()) {
-      return view.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
-          .flatMap(group -> group.in(PlacementGroup.State.FILLING).stream())
-          .distinct()
-          .filter(node -> view.scan(Debt.of(node), DEBTS_MAX).size() == DEBTS_MAX)
-          .toList();
+      return SweepStep.busy(view, DEBTS_MAX);
     }
   }
 

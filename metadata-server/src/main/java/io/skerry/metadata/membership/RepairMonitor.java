@@ -2,8 +2,10 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.ChangePlacementGroups;
 import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.RepairPlanner;
+import io.skerry.metadata.placement.SpreadPlanner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,11 +24,17 @@ public final class RepairMonitor {
   /// A writer that began before a member left has this long to commit, at least.
   private static final Duration SETTLE_MIN = Duration.ofSeconds(60);
 
+  /// For so long a node that was away counts as just back.
+  private static final Duration BACK = Duration.ofMinutes(10);
+
   private final Groups groups;
   private final RootDirectory directory;
   private final NodeLedger ledger;
   private final BalanceMonitor balance;
   private final Map<Integer, Seen> seen = new HashMap<>();
+
+  /// When nodes were last seen to be down.
+  private final Map<Integer, Long> downAtNanos = new HashMap<>();
 
   /// The epoch of a group and when this leader saw it first.
   private record Seen(int epoch, long atNanos) {}
@@ -43,10 +51,12 @@ public final class RepairMonitor {
   void repair() throws InterruptedException, ExecutionException, TimeoutException {
     if (!groups.root().leading() || ledger.term() != groups.root().term()) {
       seen.clear();
+      downAtNanos.clear();
       return;
     }
     RootRows rows = directory.current();
     note(rows.placementGroups());
+    noteDown(rows.nodes());
     List<PlacementGroup> repairs =
         directory.paused(Job.REPAIR)
                 || RepairPlanner.atRest(rows.nodes(), rows.placementGroups(), ledger::out)
@@ -75,6 +85,11 @@ public final class RepairMonitor {
     if (!returned.isEmpty()) {
       return returned;
     }
+    List<PlacementGroup> spread =
+        SpreadPlanner.takeBack(rows.nodes(), rows.placementGroups(), downAtNanos::containsKey);
+    if (!spread.isEmpty()) {
+      return spread;
+    }
     return RepairFacts.of(
         groups.data(),
         facts ->
@@ -83,6 +98,12 @@ public final class RepairMonitor {
                 rows.placementGroups(),
                 new RepairPlanner.Sight(
                     ledger::out, facts::finished, group -> settled(group, facts))));
+  }
+
+  private void noteDown(List<Node> nodes) {
+    long now = System.nanoTime();
+    downAtNanos.values().removeIf(at -> now - at > BACK.toNanos());
+    nodes.stream().filter(node -> !node.up()).forEach(node -> downAtNanos.put(node.id(), now));
   }
 
   private void note(List<PlacementGroup> now) {

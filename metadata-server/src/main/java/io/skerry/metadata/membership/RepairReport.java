@@ -232,8 +232,8 @@ final class RepairReport {
             .mapToLong(Node.Space::usedPercent)
             .summaryStatistics();
     return Optional.of(
-        ("data moves to emptier storage nodes, since they are from %d %% to %d %% full: %d of %d"
-                + " placement groups, %d copies still to be made")
+        ("data moves to emptier storage nodes (they are from %d %% to %d %% full), or to more sites"
+                + " and racks: %d of %d placement groups, %d copies still to be made")
             .formatted(
                 used.getMin(),
                 used.getMax(),

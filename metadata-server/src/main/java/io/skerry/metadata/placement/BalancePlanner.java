@@ -27,10 +27,16 @@ import java.util.stream.Stream;
 /// of the difference, so every move brings all nodes together closer, and there is a last one. A
 /// node that is nearly full comes first, and its band is narrow.
 ///
+/// Before that, groups move that could lie at more sites or in more racks ({@link SpreadPlanner}),
+/// as long as that makes no nodes uneven; after it, while a node is nearly full.
+///
 /// Nothing begins while any group lacks a member: repair goes first.
 public final class BalancePlanner {
   /// Groups that move off or to one node at the same time.
   static final int MOVES_PER_NODE_MAX = 2;
+
+  /// For the sake of spread a node is in so many times the groups that it should be in.
+  private static final long SHARES_MAX = 2;
 
   /// A move that helps by less than this part of the band is not worth its while.
   private static final double GAIN_PARTS = 100;
@@ -105,6 +111,12 @@ public final class BalancePlanner {
     return highest - lowest >= NodeFill.band(highest, rule.band()) / 2;
   }
 
+  /// Whether a plan may find something, by the same kind of look.
+  public static boolean due(List<Node> nodes, List<PlacementGroup> groups, Rule rule) {
+    return uneven(nodes, rule)
+        || (rule.movesMax() > 0 && groups.stream().anyMatch(new SpreadPlanner(nodes)::crowded));
+  }
+
   /// Whether every group has all its members on nodes that are up, so that repair needs nothing.
   public static boolean whole(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
     Set<Integer> sound = new TreeSet<>();
@@ -127,10 +139,20 @@ public final class BalancePlanner {
   /// while something else is to be done first, and once nodes are even.
   public static List<PlacementGroup> plan(
       List<Node> nodes, List<PlacementGroup> groups, Rule rule, Sight sight) {
-    if (!uneven(nodes, rule) || !whole(nodes, groups, sight.out())) {
+    if (!due(nodes, groups, rule) || !whole(nodes, groups, sight.out())) {
       return List.of();
     }
-    return new BalancePlanner(nodes, groups, rule, sight).plan();
+    BalancePlanner planner = new BalancePlanner(nodes, groups, rule, sight);
+    boolean uneven = uneven(nodes, rule);
+    boolean urgent = uneven && planner.fills.values().stream().anyMatch(NodeFill::nearlyFull);
+    if (urgent) {
+      planner.evenOut();
+    }
+    planner.spreadOut(groups, new SpreadPlanner(nodes));
+    if (uneven && !urgent) {
+      planner.evenOut();
+    }
+    return List.copyOf(planner.moved.values());
   }
 
   private List<PlacementGroup> groupsOf(int node) {
@@ -161,9 +183,64 @@ public final class BalancePlanner {
     }
   }
 
-  private List<PlacementGroup> plan() {
-    List<NodeFill> targets =
-        first(Comparator.comparingDouble(NodeFill::share).thenComparingInt(NodeFill::id));
+  private void spreadOut(List<PlacementGroup> groups, SpreadPlanner spread) {
+    List<NodeFill> targets = emptiestFirst();
+    for (PlacementGroup group : groups) {
+      if (movesLeft > 0
+          && !moved.containsKey(group.id())
+          && group.members().size() == group.copies()
+          && spread.crowded(group)) {
+        spreadOut(group, targets, spread);
+      }
+    }
+  }
+
+  private void spreadOut(PlacementGroup group, List<NodeFill> targets, SpreadPlanner spread) {
+    List<Node> members = group.full().stream().map(id -> fillOf(id).node()).toList();
+    Optional<NodeFill> target =
+        targets.stream()
+            .filter(fill -> group.member(fill.id()).isEmpty() && mayTake(fill, group))
+            .filter(fill -> !spread.replaceable(group, fill.node()).isEmpty())
+            .min(
+                Comparator.comparing(
+                    NodeFill::node,
+                    Spread.order(members).thenComparing(node -> busy.contains(node.id()))))
+            .filter(fill -> !busy.contains(fill.id()));
+    if (target.isPresent() && !sight.owing().test(group)) {
+      spread.replaceable(group, target.get().node()).stream()
+          .filter(node -> !busy.contains(node.id()))
+          .max(Spread.order(members).thenComparingDouble(node -> fillOf(node.id()).share()))
+          .ifPresent(source -> begin(group, source.id(), target.get().id()));
+    }
+  }
+
+  /// A small site gets no more than it can hold, now or when the groups have grown.
+  private boolean mayTake(NodeFill target, PlacementGroup group) {
+    long bytes = bytes(group);
+    long like = groupsOf(target.id()).stream().filter(it -> alike(it, group)).count();
+    return target.hasRoomFor(bytes)
+        && target.share() + target.points(bytes) <= average + rule.band()
+        && like < SHARES_MAX * share.wanted(target.node());
+  }
+
+  private NodeFill fillOf(int node) {
+    return Optional.ofNullable(fills.get(node)).orElseThrow();
+  }
+
+  private void begin(PlacementGroup group, int source, int target) {
+    busy.add(source);
+    busy.add(target);
+    movesLeft--;
+    moved.put(group.id(), SpreadPlanner.moved(group, source, target));
+    stripes.join(group, target);
+  }
+
+  private List<NodeFill> emptiestFirst() {
+    return first(Comparator.comparingDouble(NodeFill::share).thenComparingInt(NodeFill::id));
+  }
+
+  private void evenOut() {
+    List<NodeFill> targets = emptiestFirst();
     List<NodeFill> sources =
         first(
             Comparator.comparing(NodeFill::nearlyFull)
@@ -178,7 +255,6 @@ public final class BalancePlanner {
         move(source, targets);
       }
     }
-    return List.copyOf(moved.values());
   }
 
   /// Nodes that may move something, in this order, some of each rack.
@@ -208,11 +284,7 @@ public final class BalancePlanner {
       Optional<PlacementGroup> best =
           busy.contains(target.id()) ? Optional.empty() : best(movable, source, target);
       if (best.isPresent()) {
-        busy.add(source.id());
-        busy.add(target.id());
-        movesLeft--;
-        moved.put(best.get().id(), moved(best.get(), source.id(), target.id()));
-        stripes.join(best.get(), target.id());
+        begin(best.get(), source.id(), target.id());
         return;
       }
     }
@@ -232,11 +304,12 @@ public final class BalancePlanner {
         && group.inPlace(this::site)
         && !moved.containsKey(group.id())
         && group.full().contains(source.id())
-        && groupsOf(source.id()).stream()
-                .filter(it -> stripes.kind(it) == stripes.kind(group))
-                .filter(it -> it.sites().equals(group.sites()))
-                .count()
+        && groupsOf(source.id()).stream().filter(it -> alike(it, group)).count()
             > share.least(source.node());
+  }
+
+  private boolean alike(PlacementGroup one, PlacementGroup other) {
+    return stripes.kind(one) == stripes.kind(other) && one.sites().equals(other.sites());
   }
 
   private Optional<PlacementGroup> best(
@@ -291,15 +364,5 @@ public final class BalancePlanner {
 
   private long bytes(PlacementGroup group) {
     return sight.bytes().applyAsLong(group.id());
-  }
-
-  private static PlacementGroup moved(PlacementGroup group, int source, int target) {
-    int epoch = group.epoch() + 1;
-    List<Member> members = new ArrayList<>();
-    for (Member member : group.members()) {
-      members.add(member.node() == source ? new Member(source, State.MOVING, epoch) : member);
-    }
-    members.add(new Member(target, State.FILLING, epoch));
-    return group.changed(members);
   }
 }

@@ -19,15 +19,17 @@ import java.util.TreeSet;
 /// there are too few groups for everybody; others have moved out of some to be less full. Until
 /// these are in as many as they should be, the one in fewest starts a new one. Each further member
 /// is, of the other nodes, the first by: fewest members so far at its site, fewest in its rack,
-/// fewest groups it is in, fewest groups it shares with the members so far, lowest id. So a group
-/// spans as many sites as there are, load follows, and partners vary. Groups that are bound to
-/// sites take their members only from sites that still lack one.
+/// fewest groups it is in (and should not be in, if it is small), fewest groups it shares with the
+/// members so far, lowest id. So a group spans as many sites as there are, load follows, and
+/// partners vary. Groups that are bound to sites take their members only from sites that still lack
+/// one.
 public final class PlacementGroupPlanner {
   /// Groups that one plan adds; the next plan goes on.
   static final int GROUPS_MAX = 1_024;
 
   private final int copies;
   private final SiteCopies sites;
+  private final GroupShare share;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
   private final SortedMap<Integer, Integer> load = new TreeMap<>();
   private final SortedMap<Long, Integer> shared = new TreeMap<>();
@@ -35,7 +37,7 @@ public final class PlacementGroupPlanner {
   /// The nodes of each rack, those in fewest groups first, so that nobody looks at all nodes.
   private final SortedMap<String, NavigableSet<Ranked>> racks = new TreeMap<>();
 
-  /// A node and in how many groups it is.
+  /// A node and in how many groups it is, with those that it is too small for.
   private record Ranked(int load, int id) implements Comparable<Ranked> {
     private static final Comparator<Ranked> ORDER =
         Comparator.comparingInt(Ranked::load).thenComparingInt(Ranked::id);
@@ -47,7 +49,12 @@ public final class PlacementGroupPlanner {
   }
 
   private PlacementGroupPlanner(
-      List<Node> up, List<PlacementGroup> existing, int copies, SiteCopies sites) {
+      List<Node> up,
+      List<PlacementGroup> existing,
+      int copies,
+      SiteCopies sites,
+      GroupShare share) {
+    this.share = share;
     this.copies = copies;
     this.sites = sites;
     existing.stream()
@@ -80,14 +87,15 @@ public final class PlacementGroupPlanner {
         || sites.names().stream().anyMatch(site -> Spread.atSite(up, site) < sites.at(site))) {
       return List.of();
     }
-    return new PlacementGroupPlanner(up, existing, copies, sites)
-        .plan(nodes, GroupShare.of(nodes, groupsPerNode));
+    return new PlacementGroupPlanner(
+            up, existing, copies, sites, GroupShare.of(nodes, groupsPerNode))
+        .plan(nodes);
   }
 
-  private List<List<Integer>> plan(List<Node> known, GroupShare share) {
-    SortedSet<Integer> needing = needing(known, share);
+  private List<List<Integer>> plan(List<Node> known) {
+    SortedSet<Integer> needing = needing(known);
     NavigableSet<Ranked> neediest = new TreeSet<>();
-    needing.stream().filter(id -> lacks(id, share)).forEach(id -> neediest.add(ranked(id)));
+    needing.stream().filter(id -> lacks(id)).forEach(id -> neediest.add(ranked(id)));
     List<List<Integer>> added = new ArrayList<>();
     while (!neediest.isEmpty() && added.size() < GROUPS_MAX) {
       List<Integer> members = group(neediest.first().id());
@@ -98,7 +106,7 @@ public final class PlacementGroupPlanner {
       count(members);
       for (int member : members) {
         rack(node(member)).add(ranked(member));
-        if (needing.contains(member) && lacks(member, share)) {
+        if (needing.contains(member) && lacks(member)) {
           neediest.add(ranked(member));
         }
       }
@@ -108,7 +116,7 @@ public final class PlacementGroupPlanner {
   }
 
   /// @param known nodes that are down, too: what they have is enough for everybody again later
-  private SortedSet<Integer> needing(List<Node> known, GroupShare share) {
+  private SortedSet<Integer> needing(List<Node> known) {
     List<Node> serving = known.stream().filter(Node::takesData).toList();
     boolean few =
         serving.stream().mapToInt(node -> loadOf(node.id())).sum()
@@ -122,7 +130,7 @@ public final class PlacementGroupPlanner {
     return needing;
   }
 
-  private boolean lacks(int node, GroupShare share) {
+  private boolean lacks(int node) {
     return loadOf(node) < share.wanted(node(node));
   }
 
@@ -139,7 +147,7 @@ public final class PlacementGroupPlanner {
   private Node next(List<Node> members) {
     Comparator<Node> order =
         Spread.order(members)
-            .thenComparingInt(node -> loadOf(node.id()))
+            .thenComparingInt(node -> ranked(node.id()).load())
             .thenComparingInt(node -> sharedWith(members, node))
             .thenComparingInt(Node::id);
     return racks.values().stream()
@@ -196,7 +204,7 @@ public final class PlacementGroupPlanner {
   }
 
   private Ranked ranked(int node) {
-    return new Ranked(loadOf(node), node);
+    return new Ranked(loadOf(node) + share.groupsPerNode() - share.wanted(node(node)), node);
   }
 
   private int loadOf(int node) {

@@ -75,8 +75,11 @@ public final class RepairPlanner {
       group.writers().forEach(node -> load.merge(node, 1, Integer::sum));
       // Where nobody has everything, a lost chunk may keep members filling for ever: they must not
       // keep other groups waiting. One lost fragment can be made again in every code.
-      if (hasSource(group)
-          || (group.striped() && lostOfStripe.getOrDefault(group.stripe(), 0) == 1)) {
+      boolean fillable =
+          hasSource(group)
+              || (group.striped() && lostOfStripe.getOrDefault(group.stripe(), 0) == 1);
+      boolean onlyMoves = group.moving() && group.in(State.FILLING).size() == 1;
+      if (fillable && !onlyMoves) { // nor must groups that lack nothing
         group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
       }
     }
@@ -178,6 +181,15 @@ public final class RepairPlanner {
     return filling.getOrDefault(node.id(), 0) >= FILLING_PER_NODE_MAX;
   }
 
+  private boolean full(int node) {
+    return Optional.ofNullable(nodes.get(node)).filter(it -> it.space().full()).isPresent();
+  }
+
+  /// Groups for each byte of a node, with one more.
+  private double loadWithNext(Node node) {
+    return (load.getOrDefault(node.id(), 0) + 1.0) / node.space().capacityBytes();
+  }
+
   private static boolean hasRoom(Node node) {
     return node.space().freeBytes() > node.space().capacityBytes() / ROOM_PARTS;
   }
@@ -267,7 +279,14 @@ public final class RepairPlanner {
     }
 
     private int missing() {
-      return copies - soundIn(State.FULL).size() - soundIn(State.FILLING).size();
+      long coming = soundIn(State.FILLING).stream().filter(this::counts).count();
+      return copies - soundIn(State.FULL).size() - (int) coming;
+    }
+
+    /// Nobody counts on a member whose disk has filled up before it had everything.
+    private boolean counts(Member member) {
+      return member.writes()
+          && (member.state() == State.FULL || group.moving() || !full(member.node()));
     }
 
     void add() {
@@ -290,7 +309,7 @@ public final class RepairPlanner {
     private Optional<Node> best() {
       SortedSet<Integer> others = stripes.others(group);
       List<Node> staying =
-          Stream.concat(members.stream().filter(Member::writes).map(Member::node), others.stream())
+          Stream.concat(members.stream().filter(this::counts).map(Member::node), others.stream())
               .filter(RepairPlanner.this::sound)
               .flatMap(node -> Optional.ofNullable(nodes.get(node)).stream())
               .toList();
@@ -301,7 +320,7 @@ public final class RepairPlanner {
           .min(
               Spread.order(staying)
                   .thenComparing(RepairPlanner.this::busy)
-                  .thenComparingInt(node -> load.getOrDefault(node.id(), 0))
+                  .thenComparingDouble(RepairPlanner.this::loadWithNext)
                   .thenComparingInt(Node::id))
           .filter(node -> !busy(node));
     }
@@ -325,11 +344,7 @@ public final class RepairPlanner {
     /// Whether a member moves and this one, as it was before, can take nothing more: nobody waits
     /// for a node that has filled up meanwhile, nor does one come back that is full itself.
     private boolean outOfRoom(Member member) {
-      return group.moving()
-          && group.members().contains(member)
-          && Optional.ofNullable(nodes.get(member.node()))
-              .filter(node -> node.space().full())
-              .isPresent();
+      return group.moving() && group.members().contains(member) && full(member.node());
     }
 
     private boolean moreThanWhole() {

@@ -22,6 +22,15 @@ final class Spread {
         && crowding(after, Node::place) <= crowding(before, Node::place);
   }
 
+  /// Whether they are spread better: over sites, or equally over sites and better over racks.
+  static boolean widens(List<Node> before, List<Node> after) {
+    long bySites =
+        crowding(after, node -> node.place().site())
+            - crowding(before, node -> node.place().site());
+    return bySites < 0
+        || (bySites == 0 && crowding(after, Node::place) < crowding(before, Node::place));
+  }
+
   /// Pairs of members that fail together; each counted twice, and each member with itself.
   private static long crowding(List<Node> members, Function<Node, Object> domain) {
     return members.stream()

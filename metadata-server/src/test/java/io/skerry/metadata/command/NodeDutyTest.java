@@ -14,6 +14,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Change;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -132,7 +133,7 @@ class NodeDutyTest {
     Member member = group(before.pg()).member(filling).orElseThrow();
     assertFalse(facts.swept(group(before.pg()), member));
 
-    scene.done(new SweepStep(0, 100, List.of(filling)));
+    scene.done(new SweepStep(0, 100, List.of(Sweep.key(before.pg(), filling))));
     assertEquals(List.of(), scene.store().all(Debt.class), "it has enough to do");
     scene.done(new SweepStep(0, 100, List.of()));
 
@@ -185,5 +186,33 @@ class NodeDutyTest {
       scene.store().commit(101, List.of(new Change.Delete(paid.key())));
     }
     assertEquals(List.of(), facts.stillOwed(owed));
+  }
+
+  @Test
+  void debtsOfOneGroupDoNotKeepANodeFromOthers() {
+    Chunk chunk = chunk(3);
+    int filling = changed(chunk, State.LEAVING, State.FILLING);
+    Debt other = new Debt(filling, chunk.pg() + 1, chunk.id());
+    scene.store().commit(200, List.of(new Change.Put(other)));
+    assertEquals(List.of(), SweepStep.busy(scene.store(), 1));
+
+    scene.done(new SweepStep(0, 100, List.of()));
+    assertEquals(List.of(Sweep.key(chunk.pg(), filling)), SweepStep.busy(scene.store(), 2));
+    assertEquals(List.of(), SweepStep.busy(scene.store(), 3));
+  }
+
+  @Test
+  void aPassThatIsRepeatedPutsNoDeletionOff() {
+    Chunk chunk = chunk(3);
+    int surplus = changed(chunk, State.SURPLUS, State.FULL);
+    scene.done(new SweepStep(0, 100, List.of()));
+    List<Garbage> told = scene.store().all(Garbage.class);
+    Sweep again = Sweep.begin(chunk.pg(), surplus, group(chunk.pg()).epoch());
+    scene.store().commit(200, List.of(new Change.Put(again)));
+
+    scene.done(new SweepStep(5_000, 100, List.of()));
+
+    assertEquals(1, told.size());
+    assertEquals(told, scene.store().all(Garbage.class));
   }
 }

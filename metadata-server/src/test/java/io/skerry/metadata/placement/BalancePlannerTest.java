@@ -209,4 +209,38 @@ class BalancePlannerTest {
     rule = new BalancePlanner.Rule(10, 16, 18);
     assertEquals(1, plan().size());
   }
+
+  @Test
+  void p6CopiesAtOneSiteSpreadThoughNodesAreEven() {
+    for (int id = 1; id <= 6; id++) {
+      node(id, id <= 3 ? "a" : "b", 10);
+    }
+    groups(2, 1, 2, 3);
+    groups(2, 4, 5, 6);
+
+    for (int round = 0; round < 4; round++) {
+      for (PlacementGroup move : plan()) {
+        groups.set(move.id() - 1, new PlacementGroup(move.id(), 1, move.writers()));
+      }
+    }
+
+    assertEquals(List.of(), plan());
+    for (PlacementGroup group : groups) {
+      assertEquals(2, group.full().stream().map(id -> id <= 3).distinct().count(), group::toString);
+    }
+  }
+
+  @Test
+  void aSiteThatHasItsShareGetsNoMoreForTheSakeOfSpread() {
+    node(1, "a", 30);
+    node(2, "a", 30);
+    node(3, "a", 30);
+    node(4, "a", 30);
+    node(5, "b", 30);
+    groups(4, 1, 2, 5);
+    groups(4, 3, 4, 5);
+    groups(2, 1, 2, 3);
+
+    assertEquals(List.of(), plan());
+  }
 }

@@ -95,6 +95,17 @@ class PlacementTest {
   }
 
   @Test
+  void smallNodesAreNoPartnersBeyondTheirShare() {
+    List<Node> nodes = new ArrayList<>();
+    for (int id = 1; id <= 12; id++) {
+      long bytes = id <= 9 ? 10L << 40 : 1L << 40;
+      nodes.add(node(id, "a", "r1", true).withState(true, "h:" + id, new Node.Space(bytes, bytes)));
+    }
+    List<List<Integer>> plan = PlacementGroupPlanner.plan(nodes, List.of(), 3, 16);
+    assertTrue(load(plan).getOrDefault(12, 0) <= 3, () -> load(plan).toString());
+  }
+
+  @Test
   void tooFewNodesMakeNoGroups() {
     assertEquals(List.of(), PlacementGroupPlanner.plan(twoSites(2), List.of(), 3, 16));
     List<Node> oneDown = new ArrayList<>(twoSites(2));

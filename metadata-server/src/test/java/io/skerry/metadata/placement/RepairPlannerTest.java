@@ -303,4 +303,43 @@ class RepairPlannerTest {
         List.of("1 2 3:leaving 4:filling"),
         RepairPlanner.plan(nodes, groups, sight()).stream().map(RepairPlannerTest::words).toList());
   }
+
+  @Test
+  void aReplacementThatFillsUpIsReplacedItself() {
+    up(1, 2, 5);
+    lost(3);
+    nodes.add(
+        node(4, "a", true, Node.Duty.SERVING).withState(true, "h:4", new Node.Space(1L << 40, 0)));
+    assertEquals("1 2 3:leaving 4:filling 5:filling", next("1 2 3:leaving 4:filling"));
+    assertEquals("1 2 3:leaving 4:leaving 5", next("1 2 3:leaving 4:filling 5"));
+  }
+
+  @Test
+  void aLargeNodeIsFilledBeforeASmallOne() {
+    up(1, 2, 5);
+    lost(3);
+    nodes.add(
+        node(4, "a", true, Node.Duty.SERVING)
+            .withState(true, "h:4", new Node.Space(1L << 37, 1L << 37)));
+    assertEquals("1 2 3:leaving 5:filling", next("1 2 3"));
+  }
+
+  @Test
+  void p6ASiteThatIsBackKeepsItsCopy() {
+    up(1, 2, 4);
+    nodes.add(node(3, "b", true, Node.Duty.SERVING));
+    List<PlacementGroup> repaired = List.of(group(3, "1 2 3:surplus 4"));
+    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, repaired, node -> false));
+
+    List<PlacementGroup> back = SpreadPlanner.takeBack(nodes, repaired, node -> true);
+
+    assertEquals("1 2 4:moving 3:filling", words(back.getFirst()));
+    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, back, node -> true));
+    assertEquals("1 2 4:moving 3:filling", next("1 2 4:moving 3:filling"));
+    swept = true;
+    settled = true;
+    assertEquals("1 2 4:surplus 3", next("1 2 4:moving 3:filling"));
+    List<PlacementGroup> spread = List.of(group(3, "1 2 4:surplus 3"));
+    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, spread, node -> true));
+  }
 }

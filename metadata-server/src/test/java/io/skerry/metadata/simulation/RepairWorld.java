@@ -27,6 +27,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.placement.PlacementGroupPlanner;
 import io.skerry.metadata.placement.RepairPlanner;
+import io.skerry.metadata.placement.SpreadPlanner;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.simulation.RepairDisks.Disk;
 import io.skerry.metadata.state.Change;
@@ -250,7 +251,11 @@ final class RepairWorld {
             group ->
                 clock - Optional.ofNullable(seen.get(group.id())).orElseThrow().since()
                     >= SETTLED_AFTER);
-    List<PlacementGroup> changed = RepairPlanner.plan(root.all(Node.class), groups, sight);
+    List<PlacementGroup> changed =
+        SpreadPlanner.takeBack(root.all(Node.class), groups, any -> true);
+    if (changed.isEmpty()) {
+      changed = RepairPlanner.plan(root.all(Node.class), groups, sight);
+    }
     if (changed.isEmpty()) {
       changed = RepairBalance.plan(root.all(Node.class), groups, data.store(), disks, this::out);
       moves += changed.size();

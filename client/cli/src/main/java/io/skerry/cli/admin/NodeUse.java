@@ -13,10 +13,14 @@ record NodeUse(ClusterDescription description, ClusterDescription.Node node) {
     long off = count(group -> has(group, "moving"));
     long to = count(group -> has(group, "filling") && group.states().contains("moving"));
     if (off > 0) {
-      lines.add("it is fuller than others: %d placement groups move off it".formatted(off));
+      lines.add(
+          "%d placement groups move off it, to emptier nodes or more sites and racks"
+              .formatted(off));
     }
     if (to > 0) {
-      lines.add("it is emptier than others: %d placement groups move to it".formatted(to));
+      lines.add(
+          "%d placement groups move to it: it is emptier than others, or spreads them"
+              .formatted(to));
     }
     return lines;
   }
