@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -53,11 +54,12 @@ final class OpenLocks {
     ended = true;
     LockSpec bytes = LockSpec.shared(0, Long.MAX_VALUE).ownedBy(owner);
     LockSpec file = LockSpec.wholeFile(/* exclusive= */ false).ownedBy(owner);
-    try {
-      locks.release(path.get(), bytes);
-      locks.release(path.get(), file);
-    } catch (SkerryException e) {
-      // It is tried again in the background, and ends with the session.
+    for (LockSpec spec : List.of(bytes, file)) {
+      try {
+        locks.release(path.get(), spec);
+      } catch (SkerryException e) {
+        // It is tried again in the background, and ends with the session.
+      }
     }
   }
 }

@@ -3,6 +3,10 @@ package io.skerry.client.metadata;
 import io.skerry.client.LockSpec;
 import io.skerry.client.transport.Timers;
 import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,14 +30,25 @@ final class HeldLocks implements AutoCloseable {
 
   record FileId(String namespace, long inode) {}
 
-  record Owner(LockSpec.Kind kind, long number) {}
+  record Owner(LockSpec.Kind kind, long number) {
+    static Owner of(LockSpec spec) {
+      return new Owner(spec.kind(), spec.owner().orElse(0));
+    }
+  }
 
   /// The locks on one file. Guarded by itself, but for the guard.
   static final class Entry {
     /// Held for reading by what relies on the holding, for writing by who may end it.
     final ReadWriteLock guard = new ReentrantReadWriteLock(true);
 
-    private final Set<Owner> owners = ConcurrentHashMap.newKeySet();
+    private final Map<Owner, LockedRanges> owners = new HashMap<>();
+
+    /// Once for each answer that is waited for.
+    private final List<Owner> asking = new ArrayList<>();
+
+    /// Releases that the service has not confirmed, oldest first.
+    private final Set<LockSpec> owed = new LinkedHashSet<>();
+
     private Optional<Holding> holding = Optional.empty();
     private boolean lost;
     private int users;
@@ -115,14 +130,52 @@ final class HeldLocks implements AutoCloseable {
         });
   }
 
-  /// The owner may have a lock from now on.
-  void begins(Use use, Owner owner) {
-    use.entry.owners.add(owner);
+  /// The owner asks for a lock, until {@link #answered}.
+  void asks(Use use, Owner owner) {
+    synchronized (use.entry) {
+      use.entry.asking.add(owner);
+    }
+  }
+
+  /// @param perhaps whether he may have it now
+  void answered(Use use, LockSpec spec, boolean perhaps) {
+    synchronized (use.entry) {
+      Owner owner = Owner.of(spec);
+      use.entry.asking.remove(owner);
+      if (perhaps) {
+        use.entry
+            .owners
+            .computeIfAbsent(owner, any -> new LockedRanges())
+            .add(spec.start(), spec.end());
+      }
+      forgetIfFree(use.entry);
+    }
   }
 
   boolean has(FileId file, Owner owner) {
     Entry entry = entries.get(file);
-    return entry != null && entry.owners.contains(owner);
+    if (entry == null) {
+      return false;
+    }
+    synchronized (entry) {
+      return entry.owners.containsKey(owner) || entry.asking.contains(owner);
+    }
+  }
+
+  /// A release has failed.
+  ///
+  /// @return whether that is news
+  boolean owe(Use use, LockSpec spec) {
+    synchronized (use.entry) {
+      return use.entry.owed.add(spec);
+    }
+  }
+
+  /// What an owner has yet to give back.
+  List<LockSpec> owed(Use use, Owner owner) {
+    synchronized (use.entry) {
+      return use.entry.owed.stream().filter(spec -> Owner.of(spec).equals(owner)).toList();
+    }
   }
 
   /// The service has granted a lock.
@@ -133,14 +186,28 @@ final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// The owner has no lock any more.
-  void ends(Use use, Owner owner) {
-    use.entry.owners.remove(owner);
+  /// The owner does not count on these bytes any more. While he counts on others that were lost,
+  /// the file stays fenced.
+  ///
+  /// @param all whether he is known to have no others
+  void released(Use use, LockSpec spec, boolean all) {
     synchronized (use.entry) {
-      if (use.entry.owners.isEmpty()) {
-        use.entry.holding = Optional.empty();
-        use.entry.lost = false;
+      Owner owner = Owner.of(spec);
+      use.entry.owed.remove(spec);
+      LockedRanges left = use.entry.owners.getOrDefault(owner, new LockedRanges());
+      left.remove(spec.start(), spec.end());
+      if (all || left.isEmpty()) {
+        use.entry.owners.remove(owner);
+        use.entry.owed.removeIf(other -> Owner.of(other).equals(owner));
       }
+      forgetIfFree(use.entry);
+    }
+  }
+
+  private static void forgetIfFree(Entry entry) {
+    if (entry.owners.isEmpty() && entry.asking.isEmpty()) {
+      entry.holding = Optional.empty();
+      entry.lost = false;
     }
   }
 

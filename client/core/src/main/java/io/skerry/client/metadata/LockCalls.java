@@ -19,6 +19,7 @@ import io.skerry.proto.rpc.TakeLockReply;
 import io.skerry.proto.rpc.TakeLockRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,24 +73,38 @@ public final class LockCalls {
   }
 
   public OptionalLong tryTake(RemotePath path, LockSpec spec) throws SkerryException {
-    HeldLocks.Owner owner = owner(spec);
     HeldLocks.FileId file = file(path);
-    try (HeldLocks.Use use = held.enter(file, /* exclusively= */ false)) {
-      boolean before = held.has(file, owner);
-      held.begins(use, owner);
-      try {
-        return OptionalLong.of(taken(path, spec, use));
+    while (true) {
+      List<LockSpec> owed;
+      try (HeldLocks.Use use = held.enter(file, /* exclusively= */ false)) {
+        owed = held.owed(use, owner(spec));
+        if (owed.isEmpty()) {
+          return tryTake(path, spec, use);
+        }
       } catch (CallFailedException e) {
-        if (!before && !e.mayHaveRun()) {
-          held.ends(use, owner);
-        }
-        if (e.code() == ErrorCode.LOCKED) {
-          return OptionalLong.empty();
-        }
-        throw e;
+        throw e.about(path.toString());
       }
+      // Given back later, they would take the new lock with them.
+      for (LockSpec earlier : owed) {
+        release(path, file, earlier, /* onlyIfOwed= */ true);
+      }
+    }
+  }
+
+  private OptionalLong tryTake(RemotePath path, LockSpec spec, HeldLocks.Use use)
+      throws CallFailedException {
+    boolean perhaps = true;
+    held.asks(use, owner(spec));
+    try {
+      return OptionalLong.of(taken(path, spec, use));
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      perhaps = e.mayHaveRun();
+      if (e.code() == ErrorCode.LOCKED) {
+        return OptionalLong.empty();
+      }
+      throw e;
+    } finally {
+      held.answered(use, spec, perhaps);
     }
   }
 
@@ -190,24 +205,39 @@ public final class LockCalls {
 
   public void release(RemotePath path, LockSpec spec) throws SkerryException {
     HeldLocks.FileId file = file(path);
-    if (!held.has(file, owner(spec))) {
-      return;
+    if (held.has(file, owner(spec))) {
+      release(path, file, spec, /* onlyIfOwed= */ false);
     }
+  }
+
+  private void release(RemotePath path, HeldLocks.FileId file, LockSpec spec, boolean onlyIfOwed)
+      throws SkerryException {
     try (HeldLocks.Use use = held.enter(file, /* exclusively= */ true)) {
-      if (held.lost(use)) {
-        held.ends(use, owner(spec)); // with its session
-        return;
+      if (!onlyIfOwed || held.owed(use, owner(spec)).contains(spec)) {
+        release(path, spec, use);
       }
-      // Also if nobody has said that there is one: the answer to who took it may have been lost.
-      released(path, spec, use);
     } catch (CallFailedException e) {
-      if (e.code() == ErrorCode.LOCK_LOST) {
-        release(path, spec); // nothing is left to give back
-        return;
-      }
-      releaseLater(path, spec);
       throw e.about(path.toString());
     }
+  }
+
+  private void release(RemotePath path, LockSpec spec, HeldLocks.Use use)
+      throws CallFailedException {
+    try {
+      if (!held.lost(use)) {
+        // Also if nobody has said that there is one: the answer to who took it may have been lost.
+        released(path, spec, use);
+        return;
+      }
+    } catch (CallFailedException e) {
+      if (e.code() != ErrorCode.LOCK_LOST) {
+        if (held.owe(use, spec)) {
+          releaseLater(path, use.file(), spec);
+        }
+        throw e;
+      }
+    }
+    held.released(use, spec, /* all= */ false); // it has gone with its session
   }
 
   private void released(RemotePath path, LockSpec spec, HeldLocks.Use use)
@@ -230,18 +260,16 @@ public final class LockCalls {
     if (reply.getHolding() == 0) {
       held.over(use);
     }
-    if (reply.getLeft() == 0) {
-      held.ends(use, owner(spec));
-    }
+    held.released(use, spec, /* all= */ reply.getLeft() == 0);
   }
 
-  private void releaseLater(RemotePath path, LockSpec spec) {
+  private void releaseLater(RemotePath path, HeldLocks.FileId file, LockSpec spec) {
     held.later(
         () -> {
           try {
-            release(path, spec);
+            release(path, file, spec, /* onlyIfOwed= */ true);
           } catch (SkerryException e) {
-            // It has been put off once more.
+            releaseLater(path, file, spec);
           }
         });
   }
@@ -260,7 +288,7 @@ public final class LockCalls {
   }
 
   private static HeldLocks.Owner owner(LockSpec spec) {
-    return new HeldLocks.Owner(spec.kind(), spec.owner().orElse(0));
+    return HeldLocks.Owner.of(spec);
   }
 
   /// By its number, or as the service finds it.

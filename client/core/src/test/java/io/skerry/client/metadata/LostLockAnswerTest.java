@@ -52,6 +52,12 @@ final class LostLockAnswerTest {
         assertEquals(1, locks.released().size());
         assertEquals(5, locks.released().get(0).getLock().getOwner());
         assertFalse(files.has("/demo/f", LockSpec.Kind.RANGE, 5));
+
+        locks.grant(/* releasesFailing= */ 1);
+        assertTrue(files.tryTake("/demo/f", wanted).isPresent());
+        assertThrows(SkerryException.class, () -> files.release("/demo/f", wanted));
+        assertTrue(files.tryTake("/demo/f", wanted).isPresent());
+        assertEquals(2, locks.released().size(), "what was owed came before the new lock");
       }
     }
   }

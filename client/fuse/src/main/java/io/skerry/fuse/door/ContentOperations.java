@@ -16,6 +16,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -197,12 +198,24 @@ final class ContentOperations {
   /// The kernel does not wait for a release, and may have given the number of an owner to the next
   /// description of the same file meanwhile: that one keeps what it has.
   private void unlock(Handle gone) throws SkerryException {
+    Optional<SkerryException> failure = Optional.empty();
     for (Locker locker : gone.lockers()) {
-      synchronized (gone.file()) {
-        if (handles.values().stream()
-            .noneMatch(other -> other.file() == gone.file() && other.lockers().contains(locker))) {
-          locks.release(gone.file(), locker.kind(), locker.owner());
-        }
+      try {
+        unlock(gone, locker);
+      } catch (SkerryException e) {
+        failure = Optional.of(e); // that one is tried again in the background, the others not
+      }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
+  private void unlock(Handle gone, Locker locker) throws SkerryException {
+    synchronized (gone.file()) {
+      if (handles.values().stream()
+          .noneMatch(other -> other.file() == gone.file() && other.lockers().contains(locker))) {
+        locks.release(gone.file(), locker.kind(), locker.owner());
       }
     }
   }
