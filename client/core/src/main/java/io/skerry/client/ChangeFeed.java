@@ -49,9 +49,10 @@ public final class ChangeFeed implements Closeable {
   /// The next events; waits for some.
   ///
   /// @return empty if there were none in this time
-  /// @throws SkerryException PLACE_LOST if the next ones are no longer kept; STALE if what is
-  ///   watched is gone and everything was told; PERMISSION_DENIED if the caller may not go there
-  ///   any more; UNAVAILABLE if no server answers: then the next call goes on where this one was
+  /// @throws SkerryException PLACE_LOST if the next ones are no longer kept, or the access list
+  ///   that says whether he may see them is not; STALE if what is watched is gone and everything
+  ///   was told; PERMISSION_DENIED if the caller may not go there any more; UNAVAILABLE if no
+  ///   server answers: then the next call goes on where this one was
   /// @throws InterruptedException if the thread was interrupted; no event is lost by that
   /// @throws IllegalStateException if the feed is closed, also while this waits
   public List<ChangeEvent> next(Duration timeout) throws SkerryException, InterruptedException {

@@ -116,6 +116,10 @@ final class TaskLoop implements AutoCloseable {
       failed.incrementAndGet();
       report(group, e);
       return PAUSE_AFTER_FAILURE;
+    } catch (RuntimeException e) {
+      failed.incrementAndGet(); // a fault of the program in one task must not end all others
+      log.atError().addKeyValue("group", group).setCause(e).log("task-failed");
+      return PAUSE_MAX;
     }
   }
 

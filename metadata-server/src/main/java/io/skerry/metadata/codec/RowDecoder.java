@@ -13,6 +13,7 @@ import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Node;
@@ -164,7 +165,7 @@ final class RowDecoder {
         r.getLinkTarget(),
         r.getKey(),
         r.getChildren(),
-        new Inode.Extras(
+        new InodeExtras(
             r.getDevice(),
             r.getAcl(),
             r.getDefaultAcl(),
@@ -173,7 +174,8 @@ final class RowDecoder {
             r.getTrashMark(),
             r.getQuota(),
             r.getLayout(),
-            r.getKeyKnown()));
+            r.getKeyKnown(),
+            r.getAppends()));
   }
 
   private static Row dentry(DentryRow r) {

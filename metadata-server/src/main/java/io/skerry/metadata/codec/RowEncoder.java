@@ -265,6 +265,7 @@ final class RowEncoder {
         .setQuota(r.extras().quota())
         .setLayout(r.extras().layout())
         .setKeyKnown(r.extras().keyKnown())
+        .setAppends(r.extras().appends())
         .build();
   }
 

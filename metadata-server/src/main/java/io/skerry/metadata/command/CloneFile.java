@@ -27,7 +27,7 @@ public record CloneFile(
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
-    Inode original = Kinds.requireRegular(walk.resolve(source));
+    Inode original = Kinds.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
     PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
     int namespace = target.namespace();

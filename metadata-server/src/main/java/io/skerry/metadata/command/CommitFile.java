@@ -132,7 +132,7 @@ public record CommitFile(
       throws RejectedException {
     new ChunkIntake(state, session, namespace, fileKey, nowNanos).take(chunk, fileBytes);
     if (where != Where.INSTEAD) {
-      content.cut(chunk.offset(), chunk.offset() + chunk.length());
+      content.cover(chunk.offset(), chunk.offset() + chunk.length());
     }
     state.put(new Extent(namespace, inode, chunk.offset(), chunk.chunk(), 0, chunk.length()));
   }
@@ -147,8 +147,13 @@ public record CommitFile(
     NewChunk none = new NewChunk(0, new ChunkId(0, 0), 0, List.of());
     NewChunk last = sorted.isEmpty() ? none : sorted.get(sorted.size() - 1);
     long end = last.offset() + last.length();
-    return file.withContent(
-            where == Where.INSTEAD ? end : Math.max(file.size(), end), nowNanos, nowNanos)
+    long size = where == Where.INSTEAD ? end : Math.max(file.size(), end);
+    // Nobody asks for more of an empty version, and most files are written once.
+    boolean appended =
+        where != Where.INSTEAD && file.size() > 0 && sorted.get(0).offset() >= file.size();
+    return (appended
+            ? file.withAppended(size, nowNanos)
+            : file.withContent(size, nowNanos, nowNanos))
         .withOwnership(Permissions.afterWrite(caller, file.ownership()));
   }
 

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FeedBatch.Kind;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
@@ -135,8 +136,8 @@ final class Feed {
     if (was.version() != now.version()) {
       return Optional.of(Kind.CONTENT);
     }
-    Inode.Extras old = was.extras();
-    Inode.Extras extras = now.extras();
+    InodeExtras old = was.extras();
+    InodeExtras extras = now.extras();
     boolean rights =
         !was.ownership().equals(now.ownership())
             || old.acl() != extras.acl()

@@ -21,6 +21,10 @@ final class FileContent {
   /// Extents that one command may take away; a file with more is truncated or replaced in parts.
   static final int EXTENTS_MAX = 10_000;
 
+  /// Extents that the chunks of one commit may cover together, which makes an entry of some
+  /// megabytes. More than above: a writer can commit fewer chunks, but not a part of one.
+  static final int COVERED_MAX = 100_000;
+
   /// Extents that one command may copy or move, each costing two rows.
   static final int COPIED_MAX = 4_000;
 
@@ -36,6 +40,8 @@ final class FileContent {
   /// Where the last cut has ended: no extent reaches across that.
   private long seam;
 
+  private int covered;
+
   FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
     this.file = file;
@@ -49,6 +55,20 @@ final class FileContent {
     seam = end;
   }
 
+  /// The same for one of the chunks of a commit.
+  void cover(long start, long end) throws RejectedException {
+    covered += each(start, end, COVERED_MAX - covered, extent -> cut(extent, start, end));
+    seam = end;
+    if (covered > COVERED_MAX) {
+      throw tooMany();
+    }
+  }
+
+  private static RejectedException tooMany() {
+    return new RejectedException(
+        ErrorCode.FILE_TOO_LARGE, "Too many extents would change at once; go on in smaller parts");
+  }
+
   /// What is done with an extent.
   private interface Step {
     void take(Extent extent);
@@ -57,7 +77,8 @@ final class FileContent {
   /// Every extent that lies in a range or reaches into it.
   ///
   /// @param extentsMax with more it is refused
-  private void each(long start, long end, int extentsMax, Step step) throws RejectedException {
+  /// @return how many they were
+  private int each(long start, long end, int extentsMax, Step step) throws RejectedException {
     // An extent lies in one chunk, so none that begins further ahead can reach into the range.
     long first = Math.max(seam <= start ? seam : 0, start - SealedLayout.CHUNK_BYTES_MAX);
     RowRange<Extent> range = Extent.from(file.namespace(), file.id(), first);
@@ -66,7 +87,7 @@ final class FileContent {
       List<Extent> page = state.scan(range, size);
       for (Extent extent : page) {
         if (extent.offset() >= end) {
-          return;
+          return taken;
         }
         if (extent.end() > start) {
           step.take(extent);
@@ -74,12 +95,10 @@ final class FileContent {
         }
       }
       if (page.size() < size) {
-        return;
+        return taken;
       }
       if (taken > extentsMax) {
-        throw new RejectedException(
-            ErrorCode.FILE_TOO_LARGE,
-            "More than " + extentsMax + " extents would change at once; go on in smaller parts");
+        throw tooMany();
       }
       range = range.after(page.get(page.size() - 1).key());
     }

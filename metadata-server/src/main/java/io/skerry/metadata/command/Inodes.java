@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Detached;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -146,13 +147,13 @@ final class Inodes {
             Acls.entries(state, directory.namespace(), defaults), birth.mode().unmasked());
   }
 
-  private Inode.Extras extras(Inode directory, Birth birth, List<Acl.Entry> entries) {
+  private InodeExtras extras(Inode directory, Birth birth, List<Acl.Entry> entries) {
     Acls acls = new Acls(state, directory.namespace());
     List<Acl.Entry> defaults =
         birth.type() == FileType.DIRECTORY
             ? Acls.entries(state, directory.namespace(), directory.extras().defaultAcl())
             : List.of();
-    return Inode.Extras.of(birth.device(), acls.use(entries), acls.use(defaults));
+    return InodeExtras.of(birth.device(), acls.use(entries), acls.use(defaults));
   }
 
   /// The caller owns it; in a set-group-id directory the directory's group is inherited.

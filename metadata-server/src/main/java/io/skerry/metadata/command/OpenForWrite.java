@@ -34,7 +34,7 @@ public record OpenForWrite(
       FileKeys.add(state, file.namespace(), key, wrappedKey);
       state.put(file.withFileKey(key));
     }
-    state.holds().opened(file.namespace(), file.id(), demand.session());
+    state.whenMerged(() -> state.holds().opened(file.namespace(), file.id(), demand.session()));
     List<ChunkId> chunks = allocation.allocate(file.namespace(), demand);
     return new Outcome.Done(List.of(file.id().value(), key), chunks);
   }

@@ -146,6 +146,11 @@ public final class PathWalk {
     return false;
   }
 
+  /// The same of a file, taking for granted that one of several names does.
+  public boolean named(Inode file) {
+    return file.links() > 1 || reachable(file);
+  }
+
   /// Whether a directory is the other or lies above it.
   boolean isSameOrAbove(Inode candidate, Inode other) throws RejectedException {
     Inode current = other;

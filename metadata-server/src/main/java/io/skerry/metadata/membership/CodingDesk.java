@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.Coding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,13 @@ public final class CodingDesk {
   private static final long REST_MILLIS_MIN = TimeUnit.SECONDS.toMillis(1);
   private static final long REST_MILLIS_IDLE = TimeUnit.HOURS.toMillis(1);
 
+  private static final long NO_ROOM_MILLIS = TimeUnit.SECONDS.toMillis(10);
+
   private final Map<ChunkId, Long> leases = new HashMap<>();
+
+  /// Until when.
+  private final Map<Coding, Long> noRoom = new HashMap<>();
+
   private final List<ChunkId> droppable = new ArrayList<>();
   private RowRange<Chunk> rest = Chunk.all();
   private long roundEndedMillis;
@@ -55,9 +62,11 @@ public final class CodingDesk {
     return due;
   }
 
-  /// Nothing came of it; somebody may try again a little later.
+  /// There are too few nodes with room for it, and so for all chunks that are to be cut that way:
+  /// these are passed over for a while.
   public synchronized void giveBack(Due due, long nowMillis) {
-    leases.put(due.chunk().id(), nowMillis + REST_MILLIS_MIN);
+    leases.remove(due.chunk().id());
+    noRoom.put(due.rule().coding(), nowMillis + NO_ROOM_MILLIS);
   }
 
   /// Chunks of which copies were kept for backups that have ended, each told once.
@@ -69,6 +78,7 @@ public final class CodingDesk {
 
   private Optional<Due> find(StateReader state, long nowMillis) {
     leases.values().removeIf(until -> until <= nowMillis);
+    noRoom.values().removeIf(until -> until <= nowMillis);
     Map<Integer, Namespace> coding = new HashMap<>();
     state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
         .filter(row -> row.policy().coding().isPresent() && !row.erased())
@@ -107,6 +117,7 @@ public final class CodingDesk {
     Namespace.CodingRule rule = policy.coding().orElseThrow();
     long age = nowMillis - chunk.bornMillis();
     return age >= TimeUnit.SECONDS.toMillis(rule.afterSeconds())
+            && !noRoom.containsKey(rule.coding())
             && rule.coding().suits(chunk.length(), policy.blockBytes())
         ? Optional.of(new Due(chunk, namespace.get(), rule))
         : Optional.empty();

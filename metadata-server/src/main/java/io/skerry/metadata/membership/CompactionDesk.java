@@ -73,9 +73,13 @@ public final class CompactionDesk {
   }
 
   private synchronized Optional<Fragmented> find(StateReader state, long nowMillis) {
+    Optional<RowKey<Fragmented>> from = last;
     Optional<Fragmented> behind =
-        last.flatMap(key -> find(state, Fragmented.all().after(key), nowMillis));
-    return behind.or(() -> find(state, Fragmented.all(), nowMillis));
+        from.flatMap(key -> find(state, Fragmented.all().after(key), nowMillis));
+    if (behind.isPresent() || !last.equals(from)) {
+      return behind; // or the search has stopped midway, and goes on there
+    }
+    return find(state, Fragmented.all(), nowMillis);
   }
 
   private Optional<Fragmented> find(StateReader state, RowRange<Fragmented> from, long nowMillis) {

@@ -26,7 +26,7 @@ public record Inode(
     String linkTarget,
     long fileKey,
     long children,
-    Extras extras)
+    InodeExtras extras)
     implements Row {
 
   /// One without anything rare.
@@ -56,78 +56,7 @@ public record Inode(
         linkTarget,
         fileKey,
         children,
-        Extras.NONE);
-  }
-
-  /// What few questions are about.
-  ///
-  /// @param device of a device, its number: major << 32 | minor
-  /// @param acl rights beside the permission bits; 0 for none
-  /// @param defaultAcl of a directory, what new entries start with; 0 for none
-  /// @param attributeBytes what its extended attributes count for
-  /// @param name its first name, in the parent; empty for the root and for what has none. Further
-  ///   ones are rows of their own: {@link LinkName}
-  /// @param trashMark of a directory, the number of the last thing in the trash when its rights or
-  ///   its parent last changed: what went there before did so under other rights
-  /// @param quota the nearest directory with a quota that counts it: {@link DirectoryQuota}; 0 for
-  ///   none
-  /// @param layout of a regular file, how often the same content has come to lie in other chunks
-  /// @param keyKnown of a regular file, whether somebody who may read it no longer may know its key
-  public record Extras(
-      long device,
-      long acl,
-      long defaultAcl,
-      long attributeBytes,
-      String name,
-      long trashMark,
-      long quota,
-      long layout,
-      boolean keyKnown) {
-    public static final Extras NONE = new Extras(0, 0, 0, 0, "", 0, 0, 0, false);
-
-    /// Those of something new.
-    public static Extras of(long device, long acl, long defaultAcl) {
-      return new Extras(device, acl, defaultAcl, 0, "", 0, 0, 0, false);
-    }
-
-    public Extras withAcl(long changed) {
-      return new Extras(
-          device, changed, defaultAcl, attributeBytes, name, trashMark, quota, layout, keyKnown);
-    }
-
-    public Extras withDefaultAcl(long changed) {
-      return new Extras(
-          device, acl, changed, attributeBytes, name, trashMark, quota, layout, keyKnown);
-    }
-
-    public Extras withAttributeBytes(long changed) {
-      return new Extras(device, acl, defaultAcl, changed, name, trashMark, quota, layout, keyKnown);
-    }
-
-    Extras withName(String changed) {
-      return new Extras(
-          device, acl, defaultAcl, attributeBytes, changed, trashMark, quota, layout, keyKnown);
-    }
-
-    public Extras withTrashMark(long changed) {
-      return new Extras(
-          device, acl, defaultAcl, attributeBytes, name, changed, quota, layout, keyKnown);
-    }
-
-    public Extras withQuota(long changed) {
-      return new Extras(
-          device, acl, defaultAcl, attributeBytes, name, trashMark, changed, layout, keyKnown);
-    }
-
-    public Extras withKeyKnown(boolean changed) {
-      return new Extras(
-          device, acl, defaultAcl, attributeBytes, name, trashMark, quota, layout, changed);
-    }
-
-    Extras relaid() {
-      return new Extras(
-          device, acl, defaultAcl, attributeBytes, name, trashMark, quota, layout + 1, keyKnown);
-    }
+        InodeExtras.NONE);
   }
 
   /// Who owns it and what the permission bits say.
@@ -176,7 +105,7 @@ public record Inode(
         "",
         0,
         0,
-        Extras.of(0, extras.acl(), 0));
+        InodeExtras.of(0, extras.acl(), 0));
   }
 
   public Inode withOwnership(Ownership changed) {
@@ -317,7 +246,19 @@ public record Inode(
         linkTarget,
         fileKey,
         children,
-        extras);
+        extras.withAppends(0));
+  }
+
+  /// The same where all bytes that were there stay as they are.
+  public Inode withAppended(long changedSize, long nanos) {
+    return withContent(changedSize, nanos, nanos)
+        .withExtras(extras.withAppends(extras.appends() + 1));
+  }
+
+  /// Whether the content begins with all of that of a version, so that its readers can go on (ADR
+  /// 0093).
+  public boolean keeps(long opened) {
+    return opened <= version && opened >= version - extras.appends();
   }
 
   /// The same content, that no earlier version is taken for.
@@ -335,11 +276,11 @@ public record Inode(
         linkTarget,
         fileKey,
         children,
-        extras);
+        extras.withAppends(0));
   }
 
   /// The same with other rare things.
-  public Inode withExtras(Extras changed) {
+  public Inode withExtras(InodeExtras changed) {
     return new Inode(
         namespace,
         id,

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.FeedBatch.Directory;
 import io.skerry.metadata.model.FeedBatch.Event;
 import io.skerry.metadata.model.FeedBatch.Place;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.query.FollowFeed.Way;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -113,6 +114,12 @@ final class FeedSight {
     return passage;
   }
 
+  private enum Right {
+    GIVEN,
+    UNKNOWN,
+    NONE
+  }
+
   Glance on(FeedBatch batch) {
     return new Glance(batch);
   }
@@ -121,38 +128,43 @@ final class FeedSight {
   final class Glance {
     private final FeedBatch batch;
     private final boolean[] inside;
-    private final boolean[] listable;
-    private final boolean[] passed;
+    private final Right[] listable;
 
     private Glance(FeedBatch batch) {
       this.batch = batch;
       int size = batch.directories().size();
       inside = new boolean[size];
-      listable = new boolean[size];
-      passed = new boolean[size];
+      listable = new Right[size];
+      Right[] passed = new Right[size];
       for (int i = 0; i < size; i++) {
         Directory directory = batch.directories().get(i);
         int above = directory.above();
         inside[i] = directory.inode().equals(root) || (above >= 0 && inside[above]);
-        boolean reached = above < 0 || passed[above];
-        passed[i] = reached && may(directory, Permissions.EXECUTE);
-        listable[i] = passed[i] && may(directory, LIST);
+        passed[i] = may(above < 0 ? Right.GIVEN : passed[above], directory, Permissions.EXECUTE);
+        listable[i] = may(passed[i], directory, LIST);
       }
     }
 
-    /// Whether the caller might, then and now.
-    private boolean may(Directory directory, int bits) {
-      if (caller.superuser()) {
-        return true;
+    /// Whether the caller might, then and now, having got so far.
+    private Right may(Right sofar, Directory directory, int bits) {
+      if (caller.superuser() || sofar == Right.NONE) {
+        return sofar;
       }
       Optional<Inode> now = inode(directory.inode());
-      return then(directory, bits)
-          && (now.isEmpty() || (allowed(now.get(), bits) && passable(directory.inode())));
+      if (now.isPresent() && !(allowed(now.get(), bits) && passable(directory.inode()))) {
+        return Right.NONE;
+      }
+      boolean lost =
+          directory.acl() != 0 && state.get(Acl.key(namespace, directory.acl())).isEmpty();
+      // Nobody knows any more what a list said that is gone: only the owner is sure. That a
+      // directory has gone itself is told, and is enough.
+      if (lost && caller.uid() != directory.ownership().uid()) {
+        return now.isPresent() ? Right.UNKNOWN : Right.NONE;
+      }
+      return then(directory, lost ? 0 : directory.acl(), bits) ? sofar : Right.NONE;
     }
 
-    private boolean then(Directory directory, int bits) {
-      long acl = directory.acl();
-      boolean lost = acl != 0 && state.get(Acl.key(namespace, acl)).isEmpty();
+    private boolean then(Directory directory, long acl, int bits) {
       Inode was =
           new Inode(
               namespace,
@@ -167,14 +179,21 @@ final class FeedSight {
               "",
               0,
               0,
-              Inode.Extras.of(0, lost ? 0 : acl, 0));
-      // Nobody knows any more what a list said that is gone: only the owner is sure.
-      return (!lost || caller.uid() == directory.ownership().uid()) && allowed(was, bits);
+              InodeExtras.of(0, acl, 0));
+      return allowed(was, bits);
+    }
+
+    /// Whether a place of an event is watched, and the caller may be missing it or not be allowed
+    /// to know of it.
+    boolean unsure(Event event, Place place) {
+      return place.exists()
+          && listable[place.directory()] == Right.UNKNOWN
+          && (inside[place.directory()] || event.what().inode().equals(root));
     }
 
     /// The way from what is watched to a place of an event, if the caller may know of it.
     Optional<Way> way(Event event, Place place) {
-      if (!place.exists() || !listable[place.directory()]) {
+      if (!place.exists() || listable[place.directory()] != Right.GIVEN) {
         return Optional.empty();
       }
       InodeId parent = batch.directories().get(place.directory()).inode();
@@ -187,13 +206,14 @@ final class FeedSight {
     }
 
     private String path(Place place) {
-      StringBuilder path = new StringBuilder(place.name());
+      Deque<String> names = new ArrayDeque<>();
+      names.push(place.name());
       Directory at = batch.directories().get(place.directory());
       while (!at.inode().equals(root)) {
-        path.insert(0, '/').insert(0, at.name());
+        names.push(at.name());
         at = batch.directories().get(at.above());
       }
-      return path.toString();
+      return String.join("/", names);
     }
   }
 }

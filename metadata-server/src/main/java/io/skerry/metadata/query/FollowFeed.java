@@ -26,6 +26,9 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   /// Events that one call looks at, seen by the caller or not.
   private static final int LOOKED_MAX = 20_000;
 
+  /// Of the paths of one answer, in UTF-16; one path may have a hundred thousand.
+  private static final int CHARACTERS_MAX = 1 << 20;
+
   /// An event as the caller sees it.
   ///
   /// @param kind of what came from where the caller does not see, CREATED; of what went there,
@@ -62,34 +65,72 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     }
     FeedSight sight = new FeedSight(state, caller, namespace, root);
     boolean there = sight.requireRoot();
-    List<Seen> seen = new ArrayList<>();
+    Found seen = new Found(Math.clamp(limit, 1, LIMIT_MAX));
     long last = after;
     long end = Math.min(extent.last(), after + LOOKED_MAX);
-    int wanted = Math.clamp(limit, 1, LIMIT_MAX);
-    while (last < end && seen.size() < wanted) {
+    while (last < end && !seen.enough()) {
       List<FeedBatch> page = state.scan(FeedBatch.after(namespace, last), PAGE);
       if (page.isEmpty()) {
         throw new IllegalStateException("no event " + (last + 1) + " of " + extent);
       }
       for (FeedBatch batch : page) {
         last = look(sight.on(batch), batch, last, seen);
-        if (last >= end || seen.size() >= wanted) {
+        if (last >= end || seen.enough()) {
           break;
         }
       }
     }
-    if (!there && seen.isEmpty() && last == extent.last()) {
+    if (!there && seen.events.isEmpty() && last == extent.last()) {
       throw new RejectedException(ErrorCode.STALE, "What was watched is gone");
     }
-    return new Page(List.copyOf(seen), last, extent.last() - last);
+    return new Page(List.copyOf(seen.events), last, extent.last() - last);
+  }
+
+  /// The events of an answer so far.
+  private static final class Found {
+    private final List<Seen> events = new ArrayList<>();
+    private final int wanted;
+    private long characters;
+    private boolean ended;
+
+    Found(int wanted) {
+      this.wanted = wanted;
+    }
+
+    void add(Seen event) {
+      events.add(event);
+      characters +=
+          event.path().path().length() + event.from().map(way -> way.path().length()).orElse(0);
+    }
+
+    /// Nobody knows whether the caller may see this event; what he may see before it he gets.
+    void endBefore(long number) throws RejectedException {
+      if (events.isEmpty()) {
+        throw new RejectedException(
+            ErrorCode.PLACE_LOST,
+            "the access list of a directory has changed since event "
+                + number
+                + ", and who might see that is no longer known");
+      }
+      ended = true;
+    }
+
+    boolean enough() {
+      return ended || events.size() >= wanted || characters >= CHARACTERS_MAX;
+    }
   }
 
   /// Goes through a batch from behind an event on; answers the number of the last one looked at.
-  private long look(FeedSight.Glance glance, FeedBatch batch, long from, List<Seen> seen) {
+  private long look(FeedSight.Glance glance, FeedBatch batch, long from, Found seen)
+      throws RejectedException {
     long number = from;
-    while (number < batch.last() && seen.size() < Math.clamp(limit, 1, LIMIT_MAX)) {
+    while (number < batch.last() && !seen.enough()) {
+      Event event = batch.events().get((int) (number + 1 - batch.first()));
+      if (glance.unsure(event, event.place()) || glance.unsure(event, event.from())) {
+        seen.endBefore(number + 1);
+        break;
+      }
       number++;
-      Event event = batch.events().get((int) (number - batch.first()));
       seen(glance, batch, event, number).ifPresent(seen::add);
     }
     return number;

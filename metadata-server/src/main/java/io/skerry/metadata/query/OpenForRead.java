@@ -90,7 +90,7 @@ public record OpenForRead(
   public Content answer(StateReader state) throws RejectedException {
     Inode file = Kinds.requireRegular(file(state));
     Permissions.require(state, caller, file, Permissions.READ);
-    if (expectedVersion != 0 && expectedVersion != file.version()) {
+    if (expectedVersion != 0 && !file.keeps(expectedVersion)) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
     int wanted = Math.max(1, Math.min(extentsMax, EXTENTS_MAX));

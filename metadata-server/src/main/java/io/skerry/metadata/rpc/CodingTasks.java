@@ -39,6 +39,7 @@ final class CodingTasks {
   private final Grants grants;
   private final Replies replies;
   private final SecureRandom random = new SecureRandom();
+  private final GivenTasks<ChunkId> given = new GivenTasks<>();
   private final Map<Integer, CodingDesk> desks = new ConcurrentHashMap<>();
 
   CodingTasks(
@@ -98,6 +99,7 @@ final class CodingTasks {
       desk(replica).giveBack(due.get(), mutations.nowMillis());
       return Optional.empty(); // health says that nodes are missing
     }
+    given.give(caller, due.get().chunk().id());
     List<ChunkId> fragments = applied.outcome().chunks();
     Replies.Writer writer = new Replies.Writer(request.getId().getSession(), access.rows());
     Replies.Right read = new Replies.Right(ChunkOperation.READ, caller);
@@ -143,6 +145,7 @@ final class CodingTasks {
     GroupReplica replica = access.leader(request.getGroup());
     Caller caller = access.caller();
     ChunkId id = Translation.chunk(request.getChunk());
+    given.require(caller, id);
     Optional<Namespace> namespace =
         calls.readApplied(
             replica,

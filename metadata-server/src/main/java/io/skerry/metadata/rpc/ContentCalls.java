@@ -13,8 +13,11 @@ import io.skerry.metadata.command.CreateFile;
 import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.OpenForWrite;
+import io.skerry.metadata.command.PathWalk;
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.AllocateChunksRequest;
 import io.skerry.proto.rpc.CloneFileRequest;
@@ -31,6 +34,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -174,10 +178,20 @@ final class ContentCalls {
                 .holds()
                 .closed(place.namespace().id(), command.inode(), request.getId().getSession());
           }
+          if (request.getNeedsName()) {
+            requireName(view, command);
+          }
           return files.stat(place, applied, view).toBuilder()
               .setCommittedVersion(applied.outcome().ids().get(1))
               .build();
         });
+  }
+
+  private static void requireName(StateReader view, CommitFile command) {
+    PathWalk walk = new PathWalk(view, command.caller());
+    if (view.get(Inode.key(command.namespace(), command.inode())).filter(walk::named).isEmpty()) {
+      throw new Failure(ErrorCode.STALE, "it was removed while it was written");
+    }
   }
 
   private static CommitFile.Given given(CommitFileRequest request) {

@@ -97,24 +97,20 @@ final class HoldCalls {
   private HeldFile hold(View view, ReadHandles.Opened opened, HoldBook book, Holder holder) {
     Optional<Inode> file =
         view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::usable);
-    // Of a file with several names another one may lead there.
-    boolean named =
-        file.isPresent()
-            && (file.get().links() > 1
-                || new PathWalk(view, holder.caller()).reachable(file.get()));
+    boolean named = file.filter(new PathWalk(view, holder.caller())::named).isPresent();
     boolean lapsed = file.isPresent() && !named && !book.held(opened.namespace(), opened.inode());
     if (file.isEmpty() || lapsed) {
       return HeldFile.getDefaultInstance();
     }
     Inode inode = file.get();
     book.stated(inode.namespace(), inode.id(), holder.session());
+    boolean current = inode.keeps(opened.version());
     HeldFile.Builder held =
-        HeldFile.newBuilder()
-            .setCurrent(inode.version() == opened.version())
-            .setLayout(OpenForRead.layout(view, inode));
+        HeldFile.newBuilder().setCurrent(current).setLayout(OpenForRead.layout(view, inode));
     if (!named && Permissions.allow(view, holder.caller(), inode, Permissions.READ)) {
       String principal = holder.caller().principal();
-      held.setReadHandle(handles.give(inode, principal, access.rows().macSecrets()));
+      Inode read = current && !opened.writes() ? inode.withVersion(opened.version()) : inode;
+      held.setReadHandle(handles.give(read, principal, access.rows().macSecrets()));
     }
     return held.build();
   }

@@ -56,12 +56,15 @@ final class ReadCalls {
         (rows, index) -> {
           OpenForRead.Content content = query.answer(rows);
           hold(rows, place, content, holder);
+          // Handle and proof stay those of the version that is open, whatever was appended.
+          long version = query.expectedVersion();
+          Inode opened = version == 0 ? content.inode() : content.inode().withVersion(version);
           OpenFileReply reply =
               replies.open(content, caller, access.rows(), index).toBuilder()
-                  .setChunksProof(proof(content))
+                  .setChunksProof(proof(opened, content))
                   .setHoldMillis((int) place.replica().holds().lifeMillis())
                   .build();
-          return held ? reply : withHandle(reply, content, caller);
+          return held ? reply : withHandle(reply, opened, caller);
         },
         (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
   }
@@ -106,16 +109,14 @@ final class ReadCalls {
     return version;
   }
 
-  private ByteString proof(OpenForRead.Content content) {
+  private ByteString proof(Inode opened, OpenForRead.Content content) {
     List<ChunkId> chunks = content.chunks().stream().map(Chunk::id).toList();
-    return handles.proof(content.inode(), chunks, access.rows().macSecrets());
+    return handles.proof(opened, chunks, access.rows().macSecrets());
   }
 
-  private OpenFileReply withHandle(
-      OpenFileReply reply, OpenForRead.Content content, Caller caller) {
+  private OpenFileReply withHandle(OpenFileReply reply, Inode opened, Caller caller) {
     return reply.toBuilder()
-        .setReadHandle(
-            handles.give(content.inode(), caller.principal(), access.rows().macSecrets()))
+        .setReadHandle(handles.give(opened, caller.principal(), access.rows().macSecrets()))
         .setReadHandleMillis((int) ReadHandles.VALIDITY_MILLIS)
         .build();
   }

@@ -50,6 +50,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   private final ContentCalls contents;
   private final SecureRandom random = new SecureRandom();
   private final Map<Integer, CompactionDesk> desks = new ConcurrentHashMap<>();
+  private final GivenTasks<List<Extent>> given = new GivenTasks<>();
   private final CodingTasks coding;
 
   public TaskHandlers(
@@ -160,6 +161,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     if (!content.extents().equals(stretch.extents().subList(0, count))) {
       return TakeTaskReply.newBuilder().setWaiting(true).build(); // somebody has written
     }
+    given.give(caller, content.extents());
     Namespace namespace = content.namespace();
     Replies.Writer writer = new Replies.Writer(order.request().getId().getSession(), access.rows());
     Replies.Handout handout = replies.handout(view, applied.outcome().chunks(), caller, writer);
@@ -225,6 +227,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
                         extent.getLength()))
             .toList();
     Caller caller = access.caller();
+    given.require(caller, extents);
     ReplaceExtents command =
         new ReplaceExtents(
             mutations.nowNanos(),

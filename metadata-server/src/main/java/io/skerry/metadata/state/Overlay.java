@@ -38,6 +38,7 @@ public final class Overlay implements StateReader {
   private final Map<RowKey<?>, Row> fetched = new LinkedHashMap<>();
 
   private final List<Change> ranges = new ArrayList<>();
+  private final List<Runnable> whenMerged = new ArrayList<>();
   private Optional<ClusterMap> map;
   private long inlineBytes;
 
@@ -79,6 +80,13 @@ public final class Overlay implements StateReader {
   public void merge(Overlay above) {
     ranges.addAll(above.ranges);
     above.changed.forEach(this::change);
+    above.whenMerged.forEach(Runnable::run);
+  }
+
+  /// For what a command does outside the rows: it may be executed and thrown away, and must not
+  /// find its own traces the next time.
+  public void whenMerged(Runnable effect) {
+    whenMerged.add(effect);
   }
 
   /// The same changes over a newer view of the state below, which may show them already; empty if

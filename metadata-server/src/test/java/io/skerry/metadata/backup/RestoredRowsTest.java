@@ -1,6 +1,7 @@
 package io.skerry.metadata.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.codec.SampleRows;
@@ -59,6 +60,7 @@ class RestoredRowsTest {
       Inode inode = (Inode) row;
       boolean file = inode.id().equals(new InodeId(17));
       assertEquals(file ? RestoredRows.GAP + 9 : inode.version(), inode.version());
+      assertFalse(file && inode.keeps(inode.version() - 1));
     }
   }
 

@@ -24,6 +24,7 @@ import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
@@ -193,9 +194,10 @@ public final class SampleRows {
               "",
               0,
               0,
-              new Inode.Extras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false)),
+              new InodeExtras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false, 0)),
           INODE.relaid(),
           INODE.withExtras(INODE.extras().withKeyKnown(true)),
+          INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
           new Fragmented(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
           new LinkName(3, new InodeId(17), new InodeId(4), new Name("again")),

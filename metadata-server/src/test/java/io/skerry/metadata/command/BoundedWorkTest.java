@@ -6,16 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -86,6 +90,35 @@ class BoundedWorkTest {
     assertTrue(rows < 20_000, rows + " rows");
     scene.done(scattered);
     assertEquals(1_500, scene.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+  }
+
+  /// Extents of one byte, one behind the other, all in the file's first chunk.
+  private void shatter(Inode file, int extents) {
+    Chunk chunk = scene.store().all(Chunk.class).getFirst();
+    List<Change> changes = new ArrayList<>();
+    for (int i = 0; i < extents; i++) {
+      changes.add(new Change.Put(new Extent(Scene.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
+    }
+    changes.add(new Change.Put(chunk.withLiveBytes(extents)));
+    changes.add(new Change.Put(scene.stat("f").withContent(extents, 0, 0)));
+    scene.store().commit(scene.store().appliedIndex() + 1, changes);
+  }
+
+  @Test
+  void theChunksOfACommitCoverSoManyExtentsTogether() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    int each = FileContent.COVERED_MAX / 2 + 1;
+    shatter(file, 2 * each);
+    List<ChunkId> chunks = scene.chunks(ALICE, session, 2);
+    NewChunk first = scene.written(session, chunks.get(0), 0, each, 3);
+    NewChunk second = scene.written(session, chunks.get(1), each, each, 3);
+
+    scene.rejected(ErrorCode.FILE_TOO_LARGE, scene.commit(ALICE, session, file, first, second));
+
+    scene.done(scene.commit(ALICE, session, file, first));
+    scene.done(scene.commit(ALICE, session, file, second));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.skerry.metadata.command.Scene.BOB;
 import static io.skerry.metadata.command.Scene.NAMESPACE;
 import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.Chunk;
@@ -269,5 +270,21 @@ class CommitFileTest {
 
   private long confirm(int node, List<ChunkId> deleted, List<ChunkReceipt> fetched) {
     return scene.done(new ConfirmTasks(node, deleted, fetched)).ids().get(0);
+  }
+
+  @Test
+  void aVersionStaysWhileBytesAreOnlyAddedBehindIt() {
+    Inode file = scene.file(ALICE, "log", 0644);
+    long writer = scene.session(ALICE);
+    List<Long> versions = new ArrayList<>();
+    for (long offset : new long[] {0, 10, 30, 39}) {
+      ChunkId id = scene.chunks(ALICE, writer, 1).getFirst();
+      scene.done(scene.commit(ALICE, writer, file, scene.written(writer, id, offset, 10, 3)));
+      Inode now = scene.stat("log");
+      assertEquals(
+          offset == 39 ? 0 : versions.size(), versions.stream().filter(now::keeps).count());
+      assertFalse(now.keeps(now.version() + 1));
+      versions.add(now.version());
+    }
   }
 }

@@ -7,7 +7,9 @@ import static io.skerry.metadata.command.Scene.NAMESPACE;
 import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FeedRetention;
@@ -253,5 +255,56 @@ final class FeedTest {
     new TrashScene(scene).remove(ALICE, "t");
     assertEquals(List.of("created t/a/f", "removed t"), seen(ALICE, InodeId.ROOT, place));
     assertEquals(List.of("created f"), seen(ALICE, inner.id(), place));
+  }
+
+  private void allowBob(String path, int others) {
+    List<Acl.Entry> list =
+        List.of(
+            new Acl.Entry(Acl.Tag.OWNER, 0, 7),
+            new Acl.Entry(Acl.Tag.USER, BOB.uid(), 5),
+            new Acl.Entry(Acl.Tag.USER, 4711, others),
+            new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 0),
+            new Acl.Entry(Acl.Tag.MASK, 0, 5),
+            new Acl.Entry(Acl.Tag.OTHER, 0, 0));
+    scene.done(new SetAcl(scene.tick(), ALICE, at(path), false, list));
+  }
+
+  @Test
+  void whoMayHaveMissedSomethingUnderAnEarlierListIsTold() {
+    scene.directory(ALICE, "d", 0700);
+    Inode other = scene.directory(ALICE, "other", 0755);
+    allowBob("d", 0);
+    long place = place();
+    scene.file(ALICE, "d/f", 0644);
+    assertEquals(List.of("created d/f"), seen(BOB, InodeId.ROOT, place));
+
+    allowBob("d", 5);
+
+    RejectedException lost =
+        assertThrows(RejectedException.class, () -> page(BOB, InodeId.ROOT, place));
+    assertEquals(ErrorCode.PLACE_LOST, lost.code());
+    assertEquals(List.of(), seen(BOB, other.id(), place));
+    mode("d", 0700);
+    assertEquals(List.of("attributes d", "attributes d"), seen(BOB, InodeId.ROOT, place));
+  }
+
+  @Test
+  void longPathsMakeShortPages() throws RejectedException {
+    String deep = "d";
+    scene.directory(ALICE, deep, 0755);
+    for (int i = 0; i < 15; i++) {
+      deep += "/" + "n".repeat(250);
+      scene.directory(ALICE, deep, 0755);
+    }
+    long place = place();
+    for (int i = 0; i < 400; i++) {
+      scene.file(ALICE, deep + "/" + i, 0644);
+    }
+
+    FollowFeed.Page first = page(ADMIN, InodeId.ROOT, place);
+
+    assertTrue(first.behind() > 0);
+    assertEquals(
+        400, first.events().size() + page(ADMIN, InodeId.ROOT, first.last()).events().size());
   }
 }

@@ -4,6 +4,7 @@ import static io.skerry.metadata.command.Scene.ALICE;
 import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Acl.Entry;
@@ -14,6 +15,7 @@ import io.skerry.metadata.state.Holds;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ class KnownKeyTest {
 
   @Test
   void laterContentHasAnotherKeyOnceFewerMayRead() {
-    scene.holds(new Holder());
+    scene.holds(new Holder(/* remembers= */ false));
     long session = scene.session(ALICE);
     Inode file = scene.file(ALICE, "f", 0644);
     ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
@@ -43,6 +45,20 @@ class KnownKeyTest {
     assertNotEquals(first, second);
     assertEquals(second, keyOfNextWriter());
     assertEquals(2, scene.store().all(FileKey.class).size(), "the first opens what is there");
+  }
+
+  @Test
+  void anOpenThatHadToWaitIsNobodyWhoWritesUnderIt() {
+    long first = scene.file(ALICE, "f", 0644).fileKey();
+    allow(0600);
+    Holder holder = new Holder(/* remembers= */ true);
+    scene.holds(holder);
+    Batch refusing = new Batch(scene.store(), holder, Optional.empty(), changes -> false);
+    assertEquals(
+        Optional.empty(), refusing.tryExecute(new Submission(ALICE, Optional.empty(), open())));
+
+    assertNotEquals(first, keyOfNextWriter());
+    assertTrue(held);
   }
 
   @Test
@@ -102,13 +118,22 @@ class KnownKeyTest {
     scene.done(new SetAttributes(scene.tick(), ALICE, at("f"), change));
   }
 
-  private long keyOfNextWriter() {
+  private OpenForWrite open() {
     ChunkDemand none = new ChunkDemand(0, 0, 0, List.of(), 0);
-    OpenForWrite open = new OpenForWrite(scene.tick(), ALICE, at("f"), scene.key(), none);
-    return scene.done(open).ids().get(1);
+    return new OpenForWrite(scene.tick(), ALICE, at("f"), scene.key(), none);
+  }
+
+  private long keyOfNextWriter() {
+    return scene.done(open()).ids().get(1);
   }
 
   private final class Holder implements Holds {
+    private final boolean remembers;
+
+    Holder(boolean remembers) {
+      this.remembers = remembers;
+    }
+
     @Override
     public long lifeMillis() {
       return 60_000;
@@ -120,6 +145,8 @@ class KnownKeyTest {
     }
 
     @Override
-    public void opened(int namespace, InodeId inode, long session) {}
+    public void opened(int namespace, InodeId inode, long session) {
+      held |= remembers;
+    }
   }
 }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Acl.Entry;
 import io.skerry.metadata.model.Acl.Tag;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.query.ReadAcl;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -117,7 +117,7 @@ class P5AclTest {
     assertTrue(may(BOB, "d/sub", 7));
     assertTrue(may(BOB, "d/f", 6));
     assertFalse(may(BOB, "d/f", Permissions.EXECUTE), "the creator did not ask for it");
-    Inode.Extras sub = scene.stat("d/sub").extras();
+    InodeExtras sub = scene.stat("d/sub").extras();
     assertEquals(scene.stat("d").extras().defaultAcl(), sub.defaultAcl());
     assertEquals(0, scene.stat("d/l").extras().acl());
   }

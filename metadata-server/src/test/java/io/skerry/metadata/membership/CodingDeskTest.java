@@ -66,4 +66,17 @@ class CodingDeskTest {
     assertEquals(Optional.empty(), take(now + AGE), "both are being worked at");
     assertEquals(Optional.of(FIRST), take(now + 4 * AGE), "the worker is lost");
   }
+
+  @Test
+  void chunksForWhichThereAreTooFewNodesAreNotTriedOneByOne() {
+    write(FIRST, LENGTH);
+    write(SECOND, LENGTH);
+    code(Optional.of(new Namespace.CodingRule(new Coding(6, 3), AGE / 1_000)));
+    long now = BORN + 2 * AGE;
+
+    desk.giveBack(desk.take(store, now).orElseThrow(), now);
+
+    assertEquals(Optional.empty(), take(now + 2_000));
+    assertEquals(Optional.of(FIRST), take(now + AGE));
+  }
 }

@@ -77,13 +77,13 @@ final class CompactionDeskTest {
 
   @Test
   void moreAreasThanOneLookSeesAreAllReached() {
-    for (int i = 1; i <= MANY; i++) {
-      area(i, 100, i == MANY ? 0 : NOW);
+    for (int i = 1; i <= 2 * MANY; i++) {
+      area(i, 100, i == 2 * MANY ? 0 : NOW);
     }
     Optional<Fragmented> found = Optional.empty();
     for (int look = 0; look < 3 && found.isEmpty(); look++) {
       found = desk.take(store, NOW);
     }
-    assertEquals(new InodeId(MANY), found.orElseThrow().inode());
+    assertEquals(new InodeId(2 * MANY), found.orElseThrow().inode());
   }
 }

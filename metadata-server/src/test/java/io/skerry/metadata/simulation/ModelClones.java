@@ -1,6 +1,7 @@
 package io.skerry.metadata.simulation;
 
 import static io.skerry.proto.types.ErrorCode.ALREADY_EXISTS;
+import static io.skerry.proto.types.ErrorCode.CAPABILITY_REFUSED;
 import static io.skerry.proto.types.ErrorCode.INVALID_ARGUMENT;
 import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
@@ -31,7 +32,8 @@ final class ModelClones {
   }
 
   void file(CloneFile c, Outcome outcome) {
-    ModelNode source = ModelRules.regular(paths.find(c.caller(), c.source()));
+    boolean refused = outcome instanceof Outcome.Rejected real && real.code() == CAPABILITY_REFUSED;
+    ModelNode source = ModelRules.regular(paths.findToRead(c.caller(), c.source(), refused));
     ModelRules.check(ModelRules.may(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.check(!c.target().names().isEmpty(), ALREADY_EXISTS);
     ModelNode node = tree.create(c.caller(), c.target(), FileType.REGULAR, c.mode(), outcome);

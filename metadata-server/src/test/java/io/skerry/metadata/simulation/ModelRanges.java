@@ -45,11 +45,8 @@ final class ModelRanges {
 
   /// @param real how the real command was refused
   void cloneRange(CloneRange c, Optional<ErrorCode> real) {
-    ModelNode source = paths.find(c.caller(), c.source());
-    boolean expired = c.source().opened().name().startsWith("HELD");
-    // In a deleted tree it may still have its name.
-    boolean named = !source.homes.isEmpty() || real.equals(Optional.of(CAPABILITY_REFUSED));
-    ModelRules.check(!expired || !named || ModelRules.owns(c.caller(), source), CAPABILITY_REFUSED);
+    ModelNode source =
+        paths.findToRead(c.caller(), c.source(), real.equals(Optional.of(CAPABILITY_REFUSED)));
     ModelRules.regular(source);
     ModelRules.check(ModelRules.may(c.caller(), source, 4), PERMISSION_DENIED);
     ModelNode target = ModelRules.regular(paths.find(c.caller(), c.target()));

@@ -1,5 +1,6 @@
 package io.skerry.metadata.simulation;
 
+import static io.skerry.proto.types.ErrorCode.CAPABILITY_REFUSED;
 import static io.skerry.proto.types.ErrorCode.CROSS_NAMESPACE;
 import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_FOUND;
@@ -140,5 +141,17 @@ final class ModelWalk {
     return node.parent()
         .filter(n -> !ModelRules.may(caller, n, 1) || closedAbove(caller, n))
         .isPresent();
+  }
+
+  /// The same of a file whose content is wanted: a handle that has expired opens none with a name.
+  ///
+  /// @param refused whether the real command was so refused: in a deleted tree it may still have
+  ///   one
+  ModelNode findToRead(Caller caller, FileTarget target, boolean refused) {
+    ModelNode file = find(caller, target);
+    boolean expired = target.opened().name().startsWith("HELD");
+    boolean named = !file.homes.isEmpty() || refused;
+    ModelRules.check(!expired || !named || ModelRules.owns(caller, file), CAPABILITY_REFUSED);
+    return file;
   }
 }

@@ -27,6 +27,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Trashed;
@@ -347,7 +348,7 @@ final class Simulation {
 
   private void compareRights(ModelNode node, Inode inode) {
     MemoryStore store = scene.store();
-    Inode.Extras extras = inode.extras();
+    InodeExtras extras = inode.extras();
     int namespace = inode.namespace();
     assertEquals(node.rights, AclModel.list(Acls.entries(store, namespace, extras.acl())));
     assertEquals(node.defaults, AclModel.list(Acls.entries(store, namespace, extras.defaultAcl())));

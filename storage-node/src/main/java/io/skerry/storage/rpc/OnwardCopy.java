@@ -51,7 +51,12 @@ final class OnwardCopy
 
   /// Nothing waits here; a member that cannot be reached fails by itself.
   void open(Onward onward, BulkMessage<WriteFrame> header) {
-    stalls.add(this);
+    synchronized (this) {
+      if (over) {
+        return; // given up already: nobody would take it from the watch again
+      }
+      stalls.add(this);
+    }
     try {
       ClientCalls.asyncClientStreamingCall(onward.call(target), this);
     } catch (IllegalArgumentException e) {

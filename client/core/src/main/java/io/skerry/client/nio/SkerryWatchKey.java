@@ -99,6 +99,7 @@ final class SkerryWatchKey implements WatchKey {
 
   /// Nobody knows what has happened.
   synchronized void overflow() {
+    since = 0; // a restored cluster counts from an earlier number
     if (valid) {
       events.clear();
       add(StandardWatchEventKinds.OVERFLOW, null);

@@ -3,6 +3,7 @@ package io.skerry.client.nio;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
+import io.skerry.client.Links;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
@@ -79,25 +80,36 @@ final class WatchReader {
 
   private void step() throws InterruptedException {
     try {
-      feed.next(WAIT).forEach(this::tell);
+      follow();
     } catch (SkerryException e) {
       switch (e.errorCode()) {
-        case PLACE_LOST -> again();
-        case STALE, NOT_FOUND, PERMISSION_DENIED -> closed = true;
+        case STALE, NOT_FOUND, NOT_A_DIRECTORY, PERMISSION_DENIED -> closed = true;
         default -> Thread.sleep(PAUSE_MILLIS);
       }
     }
   }
 
-  /// Goes on from now; what was between is not known.
-  private void again() throws InterruptedException {
+  private void follow() throws SkerryException, InterruptedException {
     try {
-      ChangeFeed fresh = service.fileSystem().files().watch(watched);
-      feed.close();
-      feed = fresh;
-      keys.forEach(SkerryWatchKey::overflow);
+      feed.next(WAIT).forEach(this::tell);
     } catch (SkerryException e) {
-      Thread.sleep(PAUSE_MILLIS);
+      if (e.errorCode() != ErrorCode.PLACE_LOST) {
+        throw e;
+      }
+      again();
+    }
+  }
+
+  /// Goes on from now; what was between is not known. A tree may have lost its name meanwhile.
+  private void again() throws SkerryException {
+    FileSystem files = service.fileSystem().files();
+    long there = files.stat(watched, Links.FOLLOW).inode();
+    ChangeFeed fresh = files.watch(watched);
+    feed.close();
+    feed = fresh;
+    keys.forEach(SkerryWatchKey::overflow);
+    if (keys.stream().anyMatch(key -> key.tree() && key.inode() != there)) {
+      closed = true;
     }
   }
 

@@ -20,6 +20,8 @@ final class RangeCopy {
   /// the rest.
   private static final long SHARED_BYTES_MAX = 0xffff_f000L;
 
+  private static final int READ_BY_ALL = 0444;
+
   /// Refusals of what may be copied all the same by those who have the files open.
   private static final Set<ErrorCode> COPIED =
       EnumSet.of(
@@ -43,7 +45,8 @@ final class RangeCopy {
       return 0;
     }
     boolean whole = length == seen.size() && copy.targetOffset() == 0;
-    if (!whole && length < SHARED_BYTES_MIN) {
+    if (!whole
+        && (length < SHARED_BYTES_MIN || !sameReaders(seen, target.commit().orElseThrow()))) {
       throw new FuseFailure(Errno.EOPNOTSUPP);
     }
     try {
@@ -68,5 +71,14 @@ final class RangeCopy {
       throw e;
     }
     return length;
+  }
+
+  /// Who may read a part of a chunk can read all of it, so an excerpt of a closed file is copied.
+  private static boolean sameReaders(FileStatus source, FileStatus target) {
+    int reading = source.mode() & READ_BY_ALL;
+    return reading == READ_BY_ALL
+        || (source.uid() == target.uid()
+            && source.gid() == target.gid()
+            && (target.mode() & READ_BY_ALL & ~reading) == 0);
   }
 }
