@@ -1,25 +1,50 @@
 package io.skerry.metadata.rpc;
 
+import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.FeedServiceGrpc;
+import io.skerry.proto.rpc.LockServiceGrpc;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.security.Behalf;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
+import io.skerry.proto.security.UnreadableRequests;
 import io.skerry.proto.types.Role;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The audit log: who did what from where, and what came of it. As an interceptor, in front of all
-/// others, it writes every denied call; handlers write what changes the cluster.
+/// others, it writes every denied call, and calls on files as far as that is wanted; handlers write
+/// what changes the cluster.
 public final class Audit implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
+
+  private static final Set<String> ON_FILES =
+      Set.of(
+          NamespaceServiceGrpc.SERVICE_NAME,
+          AttributeServiceGrpc.SERVICE_NAME,
+          TrashServiceGrpc.SERVICE_NAME,
+          LockServiceGrpc.SERVICE_NAME,
+          FeedServiceGrpc.SERVICE_NAME);
+
+  private final AuditLevel level;
+
+  public Audit(AuditLevel level) {
+    this.level = level;
+  }
 
   /// Writes one line.
   ///
@@ -51,7 +76,28 @@ public final class Audit implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    return next.startCall(new Watched<>(call, caller(call) + behalf(headers)), headers);
+    Watched<A, B> watched = new Watched<>(call, caller(call) + behalf(headers));
+    ServerCall.Listener<A> listener = next.startCall(watched, headers);
+    if (level == AuditLevel.NONE
+        || !ON_FILES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
+      return listener;
+    }
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onMessage(A message) {
+        if (UnreadableRequests.request(message).orElse(null) instanceof Message request
+            && (level == AuditLevel.ALL || AuditSubject.changes(request))) {
+          watched.subject = AuditSubject.of(request);
+        }
+        super.onMessage(message);
+      }
+
+      @Override
+      public void onCancel() {
+        watched.ended("the caller did not wait; it may be done all the same");
+        super.onCancel();
+      }
+    };
   }
 
   /// Whom the caller says it acts for.
@@ -71,6 +117,12 @@ public final class Audit implements ServerInterceptor {
   /// A call whose end is looked at.
   private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
     private final String who;
+    private final AtomicBoolean written = new AtomicBoolean();
+
+    /// Of a call that is written whatever comes of it.
+    private volatile @Nullable String subject;
+
+    private volatile String done = "done";
 
     Watched(ServerCall<A, B> call, String who) {
       super(call);
@@ -78,16 +130,37 @@ public final class Audit implements ServerInterceptor {
     }
 
     @Override
+    public void sendMessage(B reply) {
+      if (subject != null && reply instanceof Message message) {
+        done = AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
+      }
+      super.sendMessage(reply);
+    }
+
+    @Override
     public void close(Status status, Metadata trailers) {
       Status.Code code = status.getCode();
+      String why = Optional.ofNullable(status.getDescription()).orElse(code.name());
       if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED) {
-        record(
-            who,
-            getMethodDescriptor().getFullMethodName(),
-            Origin.of(delegate()),
-            "denied: " + Optional.ofNullable(status.getDescription()).orElse(code.name()));
+        write("denied: " + why);
+      } else {
+        ended(status.isOk() ? done : "failed: " + why);
       }
       super.close(status, trailers);
+    }
+
+    void ended(String result) {
+      if (subject != null) {
+        write(result);
+      }
+    }
+
+    private void write(String result) {
+      if (!written.getAndSet(true)) {
+        String method = getMethodDescriptor().getFullMethodName();
+        record(
+            who, subject == null ? method : method + ' ' + subject, Origin.of(delegate()), result);
+      }
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.metadata.rpc.AuditLevel;
 import io.skerry.metadata.server.MetadataConfig.Balance;
 import io.skerry.metadata.server.MetadataConfig.Feed;
 import io.skerry.metadata.server.MetadataConfig.Timing;
@@ -52,6 +53,7 @@ public final class ConfigFile {
               settings.small(
                   "placementGroupsPerNode", MetadataConfig.PLACEMENT_GROUPS_PER_NODE_DEFAULT),
               settings.number("minFreeBytes", MetadataConfig.MIN_FREE_BYTES_DEFAULT),
+              AuditLevel.of(settings.small("auditLevel", AuditLevel.NONE.number())),
               settings.flag("learner", false));
       settings.finish();
       return config;

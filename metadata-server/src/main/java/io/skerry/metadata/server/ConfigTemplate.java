@@ -163,6 +163,10 @@ final class ConfigTemplate {
     # Below this much free disk space health is degraded.
     minFreeBytes: %d
 
+    # The audit log has every refusal and every change of the cluster. 1: every change of a file,
+    # too; 2: every open, listing and other question as well.
+    auditLevel: %d
+
     # Of a server that joins a cluster: whether it asks to be taken in without a vote. Later:
     # skerry node learner.
     learner: %s
@@ -172,6 +176,7 @@ final class ConfigTemplate {
             config.balance().percent(),
             config.balance().moves(),
             config.minFreeBytes(),
+            config.audit().number(),
             config.learner());
   }
 }

@@ -2,7 +2,9 @@ package io.skerry.metadata.server;
 
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.rpc.AuditLevel;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.Optional;
 /// @param bootstrap used once, by the first leader of an empty cluster
 /// @param timing leases and pauses
 /// @param feed how long the change feeds of namespaces are kept
+/// @param audit which permitted calls on files are written to the log
 /// @param learner whether it joins without a vote
 /// @param balance when and how fast data moves from full storage nodes to emptier ones
 public record MetadataConfig(
@@ -39,6 +42,7 @@ public record MetadataConfig(
     Balance balance,
     int placementGroupsPerNode,
     long minFreeBytes,
+    AuditLevel audit,
     boolean learner) {
   /// One label; more are told apart by namespace policies.
   public static final String SITE_DEFAULT = "a";
@@ -201,6 +205,21 @@ public record MetadataConfig(
       throw new IllegalArgumentException(
           key + " must be between " + min + " and " + max + ", not " + value);
     }
+  }
+
+  /// By their keys: what holds for the whole cluster while this server leads, and so is handed to
+  /// servers that join.
+  Map<String, Long> sharedSettings() {
+    Map<String, Long> shared = new HashMap<>(timing.settings());
+    shared.put("feedHours", (long) feed.hours());
+    shared.put("feedEventsMax", (long) feed.eventsMax());
+    shared.put("balancePercent", (long) balance.percent());
+    shared.put("balanceMoves", (long) balance.moves());
+    shared.put("placementGroupsPerNode", (long) placementGroupsPerNode);
+    if (audit != AuditLevel.NONE) { // a server of an earlier version would refuse the key
+      shared.put("auditLevel", (long) audit.number());
+    }
+    return shared;
   }
 
   /// Whether it was founded with the cluster. Others have joined: their groups are there already,

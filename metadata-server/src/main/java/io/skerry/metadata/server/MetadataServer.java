@@ -176,7 +176,7 @@ public final class MetadataServer implements AutoCloseable {
 
   private List<ServerInterceptor> gates(LoadGate load, PeerGate gate) {
     RoleGate roles = new RoleGate(config.cluster());
-    return List.of(new Audit(), roles, load, gate, new BehalfGate(), new Origin());
+    return List.of(new Audit(config.audit()), roles, load, gate, new BehalfGate(), new Origin());
   }
 
   /// What the handlers of all services share.
@@ -327,10 +327,7 @@ public final class MetadataServer implements AutoCloseable {
   private Voters voters(MutualTls tls, Peers peers) throws Refusal {
     try {
       return new Voters(
-          config.cluster(),
-          JoinToken.fingerprint(tls.authority()),
-          peers,
-          config.timing().settings());
+          config.cluster(), JoinToken.fingerprint(tls.authority()), peers, config.sharedSettings());
     } catch (GeneralSecurityException e) {
       throw new Refusal("the authority's certificate cannot be encoded", e);
     }

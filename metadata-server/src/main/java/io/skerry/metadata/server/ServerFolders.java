@@ -2,6 +2,7 @@ package io.skerry.metadata.server;
 
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.SecretFiles;
+import io.skerry.metadata.rpc.AuditLevel;
 import io.skerry.metadata.server.MetadataConfig.Timing;
 import io.skerry.metadata.server.MetadataConfig.TlsFiles;
 import io.skerry.metadata.server.MetadataConfig.Voter;
@@ -100,6 +101,7 @@ final class ServerFolders {
         MetadataConfig.Balance.DEFAULT,
         MetadataConfig.PLACEMENT_GROUPS_PER_NODE_DEFAULT,
         MetadataConfig.MIN_FREE_BYTES_DEFAULT,
+        AuditLevel.NONE,
         false);
   }
 

@@ -108,6 +108,7 @@ final class MetadataConfigTest {
             "balancePercent",
             "balanceMoves",
             "minFreeBytes",
+            "auditLevel",
             "learner"),
         keys);
   }
@@ -117,6 +118,7 @@ final class MetadataConfigTest {
     assertRefused("unknown key \"lisen\"", REQUIRED + "lisen: 1\n");
     assertRefused("cluster is missing", REQUIRED.replace("cluster: c1\n", ""));
     assertRefused("dataGroups", REQUIRED + "dataGroups: 0\n");
+    assertRefused("auditLevel must be between 0 and 2", REQUIRED + "auditLevel: 3\n");
     assertRefused("learner must be true or false", REQUIRED + "learner: maybe\n");
     assertRefused("dataGroups must be a whole number", REQUIRED + "dataGroups: many\n");
     assertRefused(

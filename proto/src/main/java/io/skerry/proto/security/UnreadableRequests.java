@@ -44,6 +44,11 @@ public final class UnreadableRequests {
         });
   }
 
+  /// The request in what an interceptor of the server is handed; empty if it cannot be read.
+  public static Optional<?> request(Object arrived) {
+    return arrived instanceof Request<?> wrapped ? wrapped.message() : Optional.of(arrived);
+  }
+
   /// What came, or why it cannot be read.
   private record Request<Q>(Optional<Q> message, String failure) {}
 
@@ -70,6 +75,9 @@ public final class UnreadableRequests {
     private final OneClose<Q, R> call;
     private final ServerCall.Listener<Q> listener;
 
+    /// The caller has his answer, and gates count the call as over: nothing may be done for it.
+    private boolean refused;
+
     @SuppressWarnings("unchecked") // requests are the only events with a type, and go another way
     Requests(OneClose<Q, R> call, ServerCall.Listener<Q> listener) {
       super((ServerCall.Listener<Request<Q>>) (ServerCall.Listener<?>) listener);
@@ -78,11 +86,22 @@ public final class UnreadableRequests {
     }
 
     @Override
+    public void onHalfClose() {
+      if (!refused) {
+        super.onHalfClose();
+      }
+    }
+
+    @Override
     public void onMessage(Request<Q> request) {
+      if (refused) {
+        return;
+      }
       if (request.message().isPresent()) {
         listener.onMessage(request.message().get());
         return;
       }
+      refused = true;
       StatusRuntimeException answer =
           ErrorTrailer.exception(
               ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + request.failure());

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.stub.ServerCalls;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
@@ -91,5 +92,21 @@ final class UnreadableRequestsTest {
     byte[] right = ReadRequest.getDefaultInstance().toByteArray();
     assertEquals(List.of(Status.Code.NOT_FOUND), ends(refusing(), List.of(right, NOISE)));
     assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(refusing(), List.of(NOISE, right)));
+  }
+
+  /// Or it would be done behind the back of every gate, the audit log among them.
+  @Test
+  void p5ACallThatWasRefusedIsNotCarriedOut() {
+    List<ReadRequest> done = new ArrayList<>();
+    ServerMethodDefinition<?, ReadFrame> method =
+        UnreadableRequests.refused(
+            ServerMethodDefinition.create(
+                ChunkServiceGrpc.getReadMethod(),
+                ServerCalls.<ReadRequest, ReadFrame>asyncServerStreamingCall(
+                    (request, answer) -> done.add(request))));
+    byte[] right = ReadRequest.getDefaultInstance().toByteArray();
+    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(method, List.of(NOISE, right)));
+    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(method, List.of(right, NOISE)));
+    assertEquals(List.of(), done);
   }
 }

@@ -32,7 +32,8 @@ final class MetadataFile {
     text.append("learner: " + learner + "\n");
     text.append(files(cluster, masterKey));
     text.append(
-        "# Leases and pauses, milliseconds, as of the other metadata servers: they must agree.\n");
+        "# Leases, change feeds and balancing as of the other metadata servers: they must"
+            + " agree.\n");
     cluster.settings().forEach((key, value) -> text.append(key + ": " + value + "\n"));
     return text.toString();
   }
