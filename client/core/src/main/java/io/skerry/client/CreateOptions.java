@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param umask bits that a new file does not get, unless its directory has a default ACL
 /// @param seen the file must still be this one, with this content, at the first commit
 /// @param links whether a symbolic link that has the name leads to the file that is written
+/// @param needsName see {@link #failingIfRemoved}
 public record CreateOptions(
     int mode,
     Existing existing,
@@ -22,7 +23,8 @@ public record CreateOptions(
     boolean mustExist,
     int umask,
     Optional<FileStatus> seen,
-    Links links) {
+    Links links,
+    boolean needsName) {
   private static final int MODE = 0644;
 
   /// What becomes of a file that is there, and when a new one appears.
@@ -45,15 +47,25 @@ public record CreateOptions(
   /// Mode 0644, fails when the file exists.
   public static CreateOptions defaults() {
     return new CreateOptions(
-        MODE, Existing.REFUSED, Optional.empty(), false, false, 0, Optional.empty(), Links.FOLLOW);
+        MODE,
+        Existing.REFUSED,
+        Optional.empty(),
+        false,
+        false,
+        0,
+        Optional.empty(),
+        Links.FOLLOW,
+        false);
   }
 
   public CreateOptions withMode(int value) {
-    return new CreateOptions(value, existing, mtime, allReceipts, mustExist, umask, seen, links);
+    return new CreateOptions(
+        value, existing, mtime, allReceipts, mustExist, umask, seen, links, needsName);
   }
 
   public CreateOptions withUmask(int value) {
-    return new CreateOptions(mode, existing, mtime, allReceipts, mustExist, value, seen, links);
+    return new CreateOptions(
+        mode, existing, mtime, allReceipts, mustExist, value, seen, links, needsName);
   }
 
   public CreateOptions overwriting() {
@@ -64,7 +76,15 @@ public record CreateOptions(
   /// the first commit fails with VERSION_CONFLICT, and the file stays as the other writer left it.
   public CreateOptions replacing(FileStatus status) {
     return new CreateOptions(
-        mode, Existing.REPLACED, mtime, allReceipts, true, umask, Optional.of(status), links);
+        mode,
+        Existing.REPLACED,
+        mtime,
+        allReceipts,
+        true,
+        umask,
+        Optional.of(status),
+        links,
+        needsName);
   }
 
   /// Adds to an existing file, or makes a new one.
@@ -79,13 +99,21 @@ public record CreateOptions(
 
   /// Opens only what is there.
   public CreateOptions withoutCreating() {
-    return new CreateOptions(mode, existing, mtime, allReceipts, true, umask, seen, links);
+    return new CreateOptions(
+        mode, existing, mtime, allReceipts, true, umask, seen, links, needsName);
   }
 
   /// A symbolic link that has the name is refused with SYMBOLIC_LINK_LOOP, as by `O_NOFOLLOW`.
   public CreateOptions withoutFollowing() {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, mustExist, umask, seen, Links.KEEP);
+        mode, existing, mtime, allReceipts, mustExist, umask, seen, Links.KEEP, needsName);
+  }
+
+  /// A commit fails with STALE if the file, or a directory above it, has been removed. Otherwise a
+  /// writer goes on with a file that nobody will find, as POSIX wants it.
+  public CreateOptions failingIfRemoved() {
+    return new CreateOptions(
+        mode, existing, mtime, allReceipts, mustExist, umask, seen, links, true);
   }
 
   /// The file gets its name with its first content.
@@ -94,7 +122,8 @@ public record CreateOptions(
   }
 
   private CreateOptions with(Existing value) {
-    return new CreateOptions(mode, value, mtime, allReceipts, mustExist, umask, seen, links);
+    return new CreateOptions(
+        mode, value, mtime, allReceipts, mustExist, umask, seen, links, needsName);
   }
 
   /// Whether a file that is there is opened.
@@ -107,10 +136,10 @@ public record CreateOptions(
 
   public CreateOptions withMtime(Instant value) {
     return new CreateOptions(
-        mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen, links);
+        mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen, links, needsName);
   }
 
   public CreateOptions withAllReceipts() {
-    return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen, links);
+    return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen, links, needsName);
   }
 }

@@ -55,7 +55,7 @@ public final class FileEditor implements Closeable {
   /// The content as it is now from a position on, in order, fetched ahead. A later write ends it.
   public InputStream stream(long from) throws SkerryException {
     requirePosition(from);
-    return content.reader().stream(from);
+    return content.stream(from);
   }
 
   /// Writes at any position; a gap behind the end reads as zeros. An editor that appends writes to

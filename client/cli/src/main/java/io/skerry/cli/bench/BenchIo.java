@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,12 +28,14 @@ import picocli.CommandLine.Option;
       "  skerry bench io --rounds 3 --cold",
       "  skerry bench io --threads 4 --size 1024 --json",
       "  skerry bench io --random --threads 1,16",
+      "  skerry bench io --threads 1 --files 64",
       "  skerry bench io --text --path /photos"
     })
 public final class BenchIo implements Callable<Integer> {
   private static final int MIB = 1 << 20;
   private static final int SIZE = 1024;
   private static final int SIZE_MAX_MIB = 1 << 20;
+  private static final int FILES_MAX = 10_000;
   private static final int WARM_UP_MIB = 64;
   private static final int PIECES = MIB / Pattern.STEP;
   private static final double SECONDS_MAX = 3600;
@@ -56,6 +59,12 @@ public final class BenchIo implements Callable<Integer> {
       description = "Write text, which a namespace may compress, and not random bytes.")
   private boolean text;
 
+  @Option(
+      names = "--files",
+      paramLabel = "N",
+      description = "Files that each thread has open and writes to in turn (default: 1).")
+  private int open = 1;
+
   @Mixin private final BenchOptions options = new BenchOptions();
 
   @Mixin private final ContentOptions content = new ContentOptions();
@@ -71,6 +80,10 @@ public final class BenchIo implements Callable<Integer> {
     if (size < 1 || size > SIZE_MAX_MIB) {
       throw Failure.usage("--size must be between 1 and " + SIZE_MAX_MIB);
     }
+    if (open < 1 || open > FILES_MAX || (random && open != 1)) {
+      throw Failure.usage(
+          "--files must be between 1 and " + FILES_MAX + ", and is not for --random");
+    }
     content.check();
     int[] counts = options.threadCounts(random ? READERS : STREAMS);
     ContentOptions.Work work = random ? this::scattered : this::streams;
@@ -84,15 +97,15 @@ public final class BenchIo implements Callable<Integer> {
 
   private void streams(BenchRun run, Turn turn) throws IOException, InterruptedException {
     Phase.Limits once = new Phase.Limits(turn.threads(), SECONDS_MAX, 1);
-    int each = Math.max(1, size(turn) / turn.threads());
-    long bytes = (long) each * MIB;
+    int each = Math.max(1, size(turn) / turn.threads() / open);
+    long bytes = (long) each * open * MIB;
     turn.beforeWriting();
     run.phase(
         "seq_write",
         once,
         bytes,
         (t, i) -> {
-          write(run.files(), run.at(turn.folder() + "/stream" + t), each);
+          write(run.files(), paths(run, turn, t), each);
           return true;
         });
     turn.beforeReading();
@@ -101,18 +114,37 @@ public final class BenchIo implements Callable<Integer> {
         once,
         bytes,
         (t, i) -> {
-          read(run.files(), run.at(turn.folder() + "/stream" + t), each);
+          for (String path : paths(run, turn, t)) {
+            read(run.files(), path, each);
+          }
           return true;
         });
   }
 
-  private void write(FileSystem files, String path, int mebibytes) throws IOException {
+  private List<String> paths(BenchRun run, Turn turn, int thread) {
+    return IntStream.range(0, open)
+        .mapToObj(i -> run.at(turn.folder() + "/stream" + (thread * open + i)))
+        .toList();
+  }
+
+  private void write(FileSystem files, List<String> paths, int mebibytes) throws IOException {
     byte[] block = text ? Pattern.text(1, MIB) : Pattern.block(1, MIB);
-    try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
+    List<FileWriter> writers = new ArrayList<>();
+    try {
+      for (String path : paths) {
+        writers.add(files.create(path, CreateOptions.defaults().withAllReceipts()));
+      }
       for (int i = 0; i < mebibytes; i++) {
         Pattern.stamp(block, (long) i * PIECES);
-        writer.write(block, 0, MIB);
+        for (FileWriter writer : writers) {
+          writer.write(block, 0, MIB);
+        }
       }
+      for (FileWriter writer : writers) {
+        writer.close();
+      }
+    } finally {
+      writers.forEach(FileWriter::abort);
     }
   }
 
@@ -132,7 +164,7 @@ public final class BenchIo implements Callable<Integer> {
   private void scattered(BenchRun run, Turn turn) throws IOException, InterruptedException {
     int threads = turn.threads();
     String path = run.at(turn.folder() + "/random");
-    write(run.files(), path, size(turn));
+    write(run.files(), List.of(path), size(turn));
     for (int bytes : RANDOM_BYTES) {
       List<FileReader> readers = new ArrayList<>();
       List<SplittableRandom> places = new ArrayList<>();

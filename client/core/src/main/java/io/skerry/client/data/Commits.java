@@ -25,6 +25,10 @@ final class Commits {
   private static final Set<ErrorCode> KEYS_GONE =
       Set.of(ErrorCode.NOT_ALLOCATED, ErrorCode.SESSION_LOST, ErrorCode.KEY_DESTROYED);
 
+  /// Trying to clean up would only wait a second time.
+  private static final Set<ErrorCode> UNREACHABLE =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN);
+
   private final DataContext context;
   private final RemotePath path;
   private final WriteHandle handle;
@@ -98,9 +102,20 @@ final class Commits {
     return replace;
   }
 
-  /// Whether a commit was sent, whatever came of it.
-  boolean tried() {
-    return tried;
+  /// Removes a file that the writer has made, unless a commit was sent, whatever came of it.
+  ///
+  /// @param failure why the writer gives up
+  void removeIfNew(Optional<SkerryException> failure) {
+    boolean unreachable = failure.filter(e -> UNREACHABLE.contains(e.errorCode())).isPresent();
+    if (!handle.created() || status.isEmpty() || tried || unreachable) {
+      return;
+    }
+    try {
+      context.calls().removeCreated(path, inode());
+    } catch (SkerryException e) {
+      // Best effort: an empty file may stay behind, and the caller is told of the first failure.
+      failure.ifPresent(first -> first.addSuppressed(e));
+    }
   }
 
   /// Bytes that the file has without the next commit, as far as this writer knows.
@@ -118,6 +133,21 @@ final class Commits {
   }
 
   void commit(List<NewChunk> chunks, GivenAttributes given, boolean closes)
+      throws SkerryException, InterruptedException {
+    try {
+      commitAtOnce(chunks, given, closes);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.FILE_TOO_LARGE || chunks.size() < 2 || due() || append) {
+        throw e;
+      }
+      // They cover more extents than one change may take.
+      int half = chunks.size() / 2;
+      commit(chunks.subList(0, half), GivenAttributes.NONE, /* closes= */ false);
+      commit(chunks.subList(half, chunks.size()), given, closes);
+    }
+  }
+
+  private void commitAtOnce(List<NewChunk> chunks, GivenAttributes given, boolean closes)
       throws SkerryException, InterruptedException {
     tried = true;
     ContentCalls.Committed done;
@@ -222,6 +252,7 @@ final class Commits {
             .setAtimeNanos(nanos(given.atime()))
             .setMtimeNanos(nanos(given.mtime()))
             .setIfVersion(expectedVersion)
+            .setNeedsName(options.needsName())
             .setCloses(closes);
     given.mode().ifPresent(request::setMode);
     return context.calls().commit(path, request.build());

@@ -5,7 +5,13 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.GivenAttributes;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// One file open for reading and writing. What it has written it commits before it reads, so that
 /// it sees its own bytes; between its commits it reads one version.
@@ -14,6 +20,12 @@ public final class ContentEditor {
   private final ContentWriter writer;
   private final boolean append;
   private Optional<ContentReader> reader = Optional.empty();
+
+  /// How many reads are under way.
+  private final Map<ContentReader, Integer> reads = new ConcurrentHashMap<>();
+
+  /// Readers of earlier versions that were still in use; a stream may never be closed.
+  private final Set<ContentReader> former = Collections.newSetFromMap(new WeakHashMap<>());
 
   /// Whether the size has to be asked for before it is told.
   private boolean outdated;
@@ -35,11 +47,25 @@ public final class ContentEditor {
 
   /// Not synchronized while bytes are fetched: readers do not wait for each other.
   public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
-    return reader().read(position, bytes, offset, length);
+    ContentReader used;
+    synchronized (this) {
+      used = reader();
+      reads.merge(used, 1, Integer::sum);
+    }
+    try {
+      return used.read(position, bytes, offset, length);
+    } finally {
+      reads.computeIfPresent(used, (same, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  /// Reads on from there in the content as it is now.
+  public synchronized ReadCursor stream(long from) throws SkerryException {
+    return reader().stream(from);
   }
 
   /// The content as it is with everything that was written.
-  public synchronized ContentReader reader() throws SkerryException {
+  private ContentReader reader() throws SkerryException {
     writer.usable();
     if (writer.dirty()) {
       sync();
@@ -98,7 +124,15 @@ public final class ContentEditor {
 
   /// Reads that are under way go on with the version they began with.
   private void forgetReader() {
+    reader.ifPresent(former::add);
     reader = Optional.empty();
+    for (Iterator<ContentReader> all = former.iterator(); all.hasNext(); ) {
+      ContentReader old = all.next();
+      if (!reads.containsKey(old) && !old.streams()) {
+        old.close();
+        all.remove();
+      }
+    }
   }
 
   /// Leads to the file while it is open here, whatever becomes of its names.
@@ -112,12 +146,18 @@ public final class ContentEditor {
   }
 
   public synchronized void close() throws SkerryException {
-    reader.ifPresent(ContentReader::close);
+    closeReaders();
     writer.close();
   }
 
   public synchronized void abort() {
-    reader.ifPresent(ContentReader::close);
+    closeReaders();
     writer.abort();
+  }
+
+  private void closeReaders() {
+    reader.ifPresent(ContentReader::close);
+    former.forEach(ContentReader::close);
+    former.clear();
   }
 }

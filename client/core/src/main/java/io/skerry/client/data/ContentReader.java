@@ -137,6 +137,10 @@ public final class ContentReader {
     return cursor;
   }
 
+  boolean streams() {
+    return !cursors.isEmpty();
+  }
+
   void forget(ReadCursor cursor) {
     cursors.remove(cursor);
   }
@@ -190,8 +194,7 @@ public final class ContentReader {
           return plain.get();
         }
         if (deadline.isExpired()) {
-          throw new SkerryException(
-              ErrorCode.UNAVAILABLE, path.toString(), path + ": " + unreadable(fetch));
+          throw hold.gone() ? changed() : fetch.unreadable(path); // old chunks may be collected
         }
         pause.take(deadline);
         forget(range.position());
@@ -241,17 +244,6 @@ public final class ContentReader {
     } finally {
       awaited.remove(fetch);
     }
-  }
-
-  private static String unreadable(RangeFetch fetch) {
-    FileRange range = fetch.range();
-    return "no copy of bytes "
-        + range.position()
-        + " to "
-        + (range.position() + range.length() - 1)
-        + " can be read ("
-        + fetch.failures()
-        + ')';
   }
 
   private synchronized ExtentPage page(long position) throws SkerryException {

@@ -21,7 +21,6 @@ public final class ContentWriter {
   private static final int CHUNKS_IN_COMMIT = 2_000;
 
   private static final long MEMORY_WAIT_MILLIS = 5_000;
-  private static final long MEMORY_WAIT_AGAIN_MILLIS = 100;
 
   private final DataContext context;
   private final RemotePath path;
@@ -35,7 +34,6 @@ public final class ContentWriter {
   private Optional<PendingChunk> waiting = Optional.empty();
   private Optional<SkerryException> failure = Optional.empty();
   private long position;
-  private long memoryWaitMillis = MEMORY_WAIT_MILLIS;
   private boolean closed;
 
   /// An editor's new file stays whatever happens, as on a disk: others may have it open.
@@ -133,7 +131,6 @@ public final class ContentWriter {
       settleWaiting();
       waiting = filling;
       filling = Optional.empty();
-      commitWhenMany();
     }
   }
 
@@ -154,20 +151,49 @@ public final class ContentWriter {
       }
     }
     if (filling.isEmpty()) {
-      filling = Optional.of(new PendingChunk(context, path, handle, commits.supply(), position));
+      commitWhenMany();
+      PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
+      chunk.memory().whenWanted(() -> storeIdle(chunk));
+      filling = Optional.of(chunk);
     }
     return filling.get();
   }
 
-  /// Room for a whole chunk, or none: then the chunk ends small and nobody waits for anybody.
+  /// More room, or none: then the chunk ends short. Only who holds no memory waits for some.
   private boolean grow(PendingChunk chunk) throws SkerryException, InterruptedException {
+    if (waiting.filter(PendingChunk::received).isPresent()) {
+      settleWaiting();
+    }
     if (chunk.tryGrow()) {
       return true;
     }
+    context.budget().reclaim();
     settleWaiting();
-    boolean grown = chunk.growWithin(memoryWaitMillis);
-    memoryWaitMillis = grown ? MEMORY_WAIT_MILLIS : MEMORY_WAIT_AGAIN_MILLIS;
-    return grown;
+    return chunk.memory().held() ? chunk.tryGrow() : chunk.growWithin(MEMORY_WAIT_MILLIS);
+  }
+
+  /// Others lack the memory of this chunk. Nothing is committed, and an outage costs nothing.
+  private synchronized void storeIdle(PendingChunk chunk) {
+    try {
+      boolean idle = chunk.memory().held() && chunk.memory().idle();
+      if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
+        pushFilling();
+        storeWaiting();
+      }
+    } catch (SkerryException e) {
+      fail(e);
+    } catch (InterruptedException e) {
+      fail(Failures.interrupted(path, e));
+    } catch (RuntimeException e) {
+      fail(Failures.internal(path, e));
+    }
+  }
+
+  private boolean storeWaiting() throws SkerryException, InterruptedException {
+    if (waiting.isPresent() && waiting.get().tryStore()) {
+      settleWaiting();
+    }
+    return waiting.isEmpty();
   }
 
   private void settleWaiting() throws SkerryException, InterruptedException {
@@ -178,9 +204,7 @@ public final class ContentWriter {
         stored.add(chunk.settle());
       } catch (RuntimeException | Error e) {
         // The chunk is gone: a later commit would have a hole.
-        failure =
-            Optional.of(
-                new SkerryException(ErrorCode.INTERNAL, path.toString(), path + ": " + e, e));
+        fail(Failures.internal(path, e));
         throw e;
       }
     }
@@ -300,40 +324,21 @@ public final class ContentWriter {
     }
   }
 
-  private void discard() {
-    commits.supply().end();
+  private void abandonChunks() {
     filling.ifPresent(PendingChunk::abandon);
     waiting.ifPresent(PendingChunk::abandon);
     filling = Optional.empty();
     waiting = Optional.empty();
-    removeIfNew(); // while it is held here, the service can tell whether others hold it, too
+  }
+
+  private void discard() {
+    commits.supply().end();
+    abandonChunks();
+    if (!staysIfNew) {
+      // While it is held here, the service can tell whether others hold it, too.
+      commits.removeIfNew(failure);
+    }
     hold.endUntold();
-  }
-
-  private void removeIfNew() {
-    if (staysIfNew
-        || !handle.created()
-        || commits.status().isEmpty()
-        || commits.tried()
-        || unreachable()) {
-      return;
-    }
-    try {
-      context.calls().removeCreated(path, commits.inode());
-    } catch (SkerryException e) {
-      // Best effort: an empty file may stay behind, and the caller is told of the first failure.
-      failure.ifPresent(first -> first.addSuppressed(e));
-    }
-  }
-
-  /// Whether trying to clean up would only wait a second time.
-  private boolean unreachable() {
-    return failure
-        .filter(
-            e ->
-                e.errorCode() == ErrorCode.UNAVAILABLE
-                    || e.errorCode() == ErrorCode.OUTCOME_UNKNOWN)
-        .isPresent();
   }
 
   /// @throws IllegalStateException for a file that is still to be made
@@ -363,7 +368,12 @@ public final class ContentWriter {
   }
 
   private SkerryException sticking(SkerryException e) {
-    failure = Optional.of(e);
+    fail(e);
     return e;
+  }
+
+  private void fail(SkerryException e) {
+    failure = Optional.of(e);
+    abandonChunks(); // nothing is committed any more, and the caller may be long in closing
   }
 }

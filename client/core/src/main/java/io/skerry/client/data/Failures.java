@@ -50,4 +50,8 @@ final class Failures {
   static boolean blames(ErrorDetail detail) {
     return !BLAMELESS.contains(ErrorCode.ofNumber(detail.getCode()));
   }
+
+  static SkerryException internal(RemotePath path, Throwable cause) {
+    return new SkerryException(ErrorCode.INTERNAL, path.toString(), path + ": " + cause, cause);
+  }
 }

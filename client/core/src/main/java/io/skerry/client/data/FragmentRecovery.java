@@ -2,7 +2,6 @@ package io.skerry.client.data;
 
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.CodedRow;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.SealedLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -19,58 +18,87 @@ final class FragmentRecovery {
   private final int chunkBlocks;
   private final BlockRequest wanted;
   private final StorageNodes nodes;
-  private final List<Part> parts = new ArrayList<>();
+  private final ReadRace direct;
+  private final List<String> failures;
+  private final Deque<Integer> order;
+  private final Deque<Part> underWay = new ArrayDeque<>();
+  private final List<Arrived> arrived = new ArrayList<>();
 
   /// A fragment on its way here.
   private record Part(int fragment, SealedBlocks blocks, Optional<ReadRace> race) {}
 
-  private FragmentRecovery(FileRange range, CodedPlaces places, StorageNodes nodes) {
-    this.places = places;
+  private record Arrived(int fragment, List<ByteBuffer> blocks) {}
+
+  /// Opens blocks, as the storage node with their fragment would send them.
+  interface Opener {
+    /// @return empty if they are not what was sealed
+    Optional<PlainRange> open(BlockRun blocks) throws UnreadableBlockException;
+  }
+
+  /// @param direct asks for the fragment itself; all ends here when that is decided
+  /// @param failures gets what went wrong
+  FragmentRecovery(FileRange range, ReadRace direct, StorageNodes nodes, List<String> failures) {
+    this.places = range.run().placed().coded().orElseThrow();
     this.missing = range.fragment();
     this.chunkBlocks = range.chunkBlocks();
     this.wanted = range.request();
+    this.direct = direct;
     this.nodes = nodes;
+    this.failures = failures;
+    this.order = order();
   }
 
-  /// The blocks of a range, as the storage node with its fragment would send them.
+  /// Only the result shows that a node has sent wrong bytes: then one more fragment is fetched, and
+  /// each of the others is left out in turn.
   ///
-  /// @param failures gets what went wrong
   /// @return empty if too few fragments can be read
-  static Optional<BlockRun> read(FileRange range, StorageNodes nodes, List<String> failures)
-      throws InterruptedException {
-    CodedPlaces places = range.run().placed().coded().orElseThrow();
-    FragmentRecovery recovery = new FragmentRecovery(range, places, nodes);
+  Optional<PlainRange> read(Opener opener) throws UnreadableBlockException, InterruptedException {
+    int needed = places.coding().data();
     try {
-      return recovery.read(failures);
+      if (!gather(needed)) {
+        return Optional.empty();
+      }
+      Optional<PlainRange> plain = opener.open(made(arrived));
+      if (plain.isPresent()) {
+        return plain;
+      }
+      failures.add("the other fragments do not belong together");
+      return gather(needed + 1) ? withoutOne(opener) : Optional.empty();
     } finally {
-      recovery.parts.forEach(part -> part.race().ifPresent(ReadRace::cancel));
+      underWay.forEach(part -> part.race().ifPresent(ReadRace::cancel));
     }
   }
 
-  private Optional<BlockRun> read(List<String> failures) throws InterruptedException {
-    Coding coding = places.coding();
-    Deque<Integer> order = order();
-    while (parts.size() < coding.data()) {
-      if (order.isEmpty()) {
-        return Optional.empty();
-      }
-      parts.add(start(order.remove()));
-    }
-    List<Part> used = new ArrayList<>();
-    List<List<ByteBuffer>> blocks = new ArrayList<>();
-    for (int i = 0; i < parts.size(); i++) {
-      Part part = parts.get(i);
-      Optional<List<ByteBuffer>> here = blocks(part, failures);
-      if (here.isPresent()) {
-        used.add(part);
-        blocks.add(here.get());
-      } else if (order.isEmpty()) {
-        return Optional.empty();
-      } else {
-        parts.add(start(order.remove()));
+  private Optional<PlainRange> withoutOne(Opener opener) throws UnreadableBlockException {
+    for (Arrived doubted : arrived.subList(0, arrived.size() - 1)) {
+      List<Arrived> others =
+          arrived.stream().filter(part -> part.fragment() != doubted.fragment()).toList();
+      Optional<PlainRange> plain = opener.open(made(others));
+      if (plain.isPresent()) {
+        for (ChunkMember member : places.fragments().get(doubted.fragment()).members()) {
+          nodes.failed(member);
+          DoubtReport.send(member, nodes);
+        }
+        return plain;
       }
     }
-    return Optional.of(made(coding, used, blocks, failures)).filter(run -> run.blocks() > 0);
+    return Optional.empty();
+  }
+
+  /// Whether so many fragments have arrived.
+  private boolean gather(int count) throws InterruptedException {
+    while (arrived.size() < count) {
+      if (direct.decided() || arrived.size() + underWay.size() + order.size() < count) {
+        return false;
+      }
+      while (arrived.size() + underWay.size() < count) {
+        underWay.add(start(order.remove()));
+      }
+      Part part = underWay.element();
+      blocks(part).ifPresent(blocks -> arrived.add(new Arrived(part.fragment(), blocks)));
+      underWay.remove().race().ifPresent(ReadRace::cancel);
+    }
+    return true;
   }
 
   /// The other fragments, those of nodes that seem well first; sums last, since they need decoding
@@ -85,8 +113,7 @@ final class FragmentRecovery {
     others.sort(
         Comparator.comparing(
             fragment ->
-                places.fragments().get(fragment).members().stream()
-                    .noneMatch(member -> member.up() && !nodes.suspect(member.node()))));
+                places.fragments().get(fragment).members().stream().noneMatch(nodes::seemsWell)));
     return new ArrayDeque<>(others);
   }
 
@@ -102,12 +129,11 @@ final class FragmentRecovery {
     return new Part(
         fragment,
         new SealedBlocks(request),
-        request.blocks() == 0 ? Optional.empty() : Optional.of(ReadRace.start(request, nodes)));
+        request.blocks() == 0 ? Optional.empty() : Optional.of(direct.beside(request)));
   }
 
   /// The blocks of a part, each of those that it has not without bytes.
-  private Optional<List<ByteBuffer>> blocks(Part part, List<String> failures)
-      throws InterruptedException {
+  private Optional<List<ByteBuffer>> blocks(Part part) throws InterruptedException {
     if (part.race().isPresent() && !part.blocks().read(part.race().get())) {
       failures.add(part.blocks().failures());
       return Optional.empty();
@@ -119,19 +145,18 @@ final class FragmentRecovery {
     return Optional.of(blocks);
   }
 
-  private BlockRun made(
-      Coding coding, List<Part> used, List<List<ByteBuffer>> blocks, List<String> failures) {
-    int[] present = used.stream().mapToInt(Part::fragment).toArray();
-    CodedRow row = new CodedRow(coding, missing, present);
+  /// @return no blocks if the fragments do not even fit by their lengths
+  private BlockRun made(List<Arrived> used) {
+    int[] present = used.stream().mapToInt(Arrived::fragment).toArray();
+    CodedRow row = new CodedRow(places.coding(), missing, present);
     List<byte[]> made = new ArrayList<>();
     try {
       for (int i = 0; i < wanted.blocks(); i++) {
         int at = i;
-        row.block(blocks.stream().map(part -> part.get(at)).toArray(ByteBuffer[]::new))
+        row.block(used.stream().map(part -> part.blocks().get(at)).toArray(ByteBuffer[]::new))
             .ifPresent(made::add);
       }
     } catch (IllegalArgumentException e) {
-      failures.add("the fragments do not belong together: " + e.getMessage());
       made.clear();
     }
     return run(made);

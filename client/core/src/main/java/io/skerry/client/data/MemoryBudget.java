@@ -1,7 +1,12 @@
 package io.skerry.client.data;
 
+import io.skerry.client.transport.Timers;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// Bytes for file contents in flight, over all open files of a client. Nobody who holds some waits
 /// for more: a holder takes what is free or ends what it has begun, so there is no deadlock.
@@ -13,6 +18,18 @@ public final class MemoryBudget {
   private static final long CHUNK_BYTES = 4 << 20;
 
   private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
+  /// So many chunks are written at once at least, and not many more streams go to a storage node.
+  private static final int STEPS = 16;
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final int STORING_THREADS = 4;
+
+  private final Set<ChunkMemory> holders = ConcurrentHashMap.newKeySet();
+
+  /// Has a task for each holder at most.
+  private final Executor storing =
+      Timers.daemons("skerry-idle-writers", STORING_THREADS, Integer.MAX_VALUE);
 
   private final Semaphore units;
   private final Semaphore unitsAhead;
@@ -27,6 +44,28 @@ public final class MemoryBudget {
 
   long bytes() {
     return bytes;
+  }
+
+  /// By how many bytes a chunk grows at a time.
+  long step() {
+    return bytes / STEPS;
+  }
+
+  void heldBy(ChunkMemory holder) {
+    holders.add(holder);
+  }
+
+  void leftBy(ChunkMemory holder) {
+    holders.remove(holder);
+  }
+
+  /// Has the chunks of idle writers stored, without waiting for it.
+  void reclaim() {
+    for (ChunkMemory holder : holders) {
+      if (holder.ask()) {
+        storing.execute(holder::store);
+      }
+    }
   }
 
   boolean tryTake(long wanted) {
@@ -55,10 +94,24 @@ public final class MemoryBudget {
   ///
   /// @param quietMillis without a chunk that ends, after which there is no use in waiting
   boolean take(long wanted, long quietMillis) throws InterruptedException {
+    return take(wanted, quietMillis, () -> true);
+  }
+
+  /// The same, but not for writers that are not at work: the caller's thread may be theirs, too.
+  boolean takeFromWriters(long wanted, long quietMillis) throws InterruptedException {
+    return take(wanted, quietMillis, () -> holders.stream().anyMatch(ChunkMemory::working));
+  }
+
+  private boolean take(long wanted, long quietMillis, BooleanSupplier hope)
+      throws InterruptedException {
     long quiet = TimeUnit.MILLISECONDS.toNanos(quietMillis);
     long begin = System.nanoTime();
     for (long left = quiet; left > 0; left = left(begin, quiet, System.nanoTime())) {
-      if (units.tryAcquire(units(wanted), left, TimeUnit.NANOSECONDS)) {
+      reclaim();
+      if (!hope.getAsBoolean()) {
+        return tryTake(wanted);
+      }
+      if (units.tryAcquire(units(wanted), Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS)) {
         return true;
       }
     }

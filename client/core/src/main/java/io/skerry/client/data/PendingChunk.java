@@ -30,15 +30,16 @@ final class PendingChunk {
   private final ChunkSupply supply;
   private final long offset;
   private final int frameBytes;
+  private final ChunkMemory memory;
   private byte[] open = new byte[0];
   private int openBytes;
   private int limit;
-  private long reserved;
   private boolean ended;
   private boolean inline;
   private Optional<SealedChunk> sealed = Optional.empty();
   private Optional<PlacedChunk> placed = Optional.empty();
   private Optional<ChunkUpload> upload = Optional.empty();
+  private Optional<NewChunk> result = Optional.empty();
 
   PendingChunk(
       DataContext context, RemotePath path, WriteHandle handle, ChunkSupply supply, long offset) {
@@ -47,6 +48,7 @@ final class PendingChunk {
     this.handle = handle;
     this.supply = supply;
     this.offset = offset;
+    this.memory = new ChunkMemory(context.budget());
     this.frameBytes = Math.max(1, FRAME_BYTES / handle.blockBytes()) * handle.blockBytes();
     this.limit = Math.min(chunkLimit(), frameBytes);
   }
@@ -63,25 +65,42 @@ final class PendingChunk {
   }
 
   boolean growable() {
-    return reserved == 0 && limit < chunkLimit();
+    return limit < chunkLimit();
   }
 
-  /// Takes room for a whole chunk if it is free now.
+  ChunkMemory memory() {
+    return memory;
+  }
+
+  /// Takes room for some more frames if it is free now.
   boolean tryGrow() {
-    long more = (long) chunkLimit() - limit;
-    return context.budget().tryTake(more) && grown(more);
+    return memory.tryTake(step()) && grown(step());
   }
 
-  /// The same, waiting. The caller must hold no memory of another chunk.
+  /// The same, waiting for writers that are at work. The caller must hold no memory.
   boolean growWithin(long millis) throws InterruptedException {
-    long more = (long) chunkLimit() - limit;
-    return context.budget().take(more, millis) && grown(more);
+    return memory.takeFromWriters(step(), millis) && grown(step());
   }
 
-  private boolean grown(long more) {
-    reserved = more;
-    limit = chunkLimit();
+  /// Waits for room for a whole chunk. The caller must hold no memory.
+  boolean growFullyWithin(long millis) throws InterruptedException {
+    int rest = chunkLimit() - limit;
+    return memory.take(rest, millis) && grown(rest);
+  }
+
+  private int step() {
+    long frames = Math.max(1, context.budget().step() / frameBytes);
+    return (int) Math.min(frames * frameBytes, chunkLimit() - limit);
+  }
+
+  private boolean grown(int more) {
+    limit += more;
     return true;
+  }
+
+  /// Whether settling has nothing to wait for.
+  boolean received() {
+    return upload.filter(ChunkUpload::allReceived).isPresent();
   }
 
   private int length() {
@@ -91,6 +110,17 @@ final class PendingChunk {
   /// Takes bytes, at most up to the limit. Whole frames are sealed from where they lie.
   int append(byte[] bytes, int from, int count) throws SkerryException, InterruptedException {
     int wanted = Math.min(count, limit - length());
+    memory.beginWork();
+    try {
+      appendAll(bytes, from, wanted);
+    } finally {
+      memory.endWork();
+    }
+    return wanted;
+  }
+
+  private void appendAll(byte[] bytes, int from, int wanted)
+      throws SkerryException, InterruptedException {
     int taken = 0;
     while (taken < wanted) {
       if (openBytes == 0 && wanted - taken >= frameBytes) {
@@ -102,7 +132,6 @@ final class PendingChunk {
         taken += piece;
       }
     }
-    return taken;
   }
 
   private void keep(byte[] bytes, int from, int count)
@@ -151,6 +180,7 @@ final class PendingChunk {
       sendOn(chunk.frames().get(0));
     }
     sendOn(chunk.add(plain, from, count));
+    memory.frameFilled();
   }
 
   /// A failed attempt stays failed; settling stores everything again.
@@ -195,39 +225,57 @@ final class PendingChunk {
   /// Waits until the chunk is stored, here or elsewhere, and gives its memory back.
   NewChunk settle() throws SkerryException, InterruptedException {
     try {
-      end();
-      if (inline) {
-        return withBytes();
-      }
-      ChunkUpload last = upload.orElseThrow();
-      if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
-        last.cancel(); // the chunk may have gone with that session; its bytes are still here
-        last = again(Set.of());
-        upload = Optional.of(last);
-      }
-      Optional<List<Receipt>> receipts = last.receipts();
-      Set<Integer> failed = new TreeSet<>();
-      Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-      Pause pause = new Pause();
-      while (receipts.isEmpty()) {
-        failed.addAll(last.blamedNodes());
-        String why = last.failures();
-        last.cancel();
-        if (deadline.isExpired()) {
-          throw new SkerryException(
-              ErrorCode.NOT_ENOUGH_COPIES,
-              path.toString(),
-              path + ": too few storage nodes took the data (" + why + ')');
-        }
-        pause.take(deadline);
-        last = again(failed);
-        upload = Optional.of(last);
-        receipts = last.receipts();
-      }
-      return stored(last.placed(), receipts.get());
+      return result.isPresent() ? result.get() : store();
     } finally {
       release();
     }
+  }
+
+  /// Whether the chunk could be stored, so that settling is done at once. If not, its bytes are
+  /// still here.
+  boolean tryStore() throws InterruptedException {
+    try {
+      result = Optional.of(store());
+      return true;
+    } catch (SkerryException e) {
+      return false; // whoever settles it tries again, and is told why if that fails, too
+    } finally {
+      memory.endWork();
+    }
+  }
+
+  private NewChunk store() throws SkerryException, InterruptedException {
+    memory.beginWork();
+    end();
+    if (inline) {
+      return withBytes();
+    }
+    ChunkUpload last = upload.orElseThrow();
+    if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
+      last.cancel(); // the chunk may have gone with that session; its bytes are still here
+      last = again(Set.of());
+      upload = Optional.of(last);
+    }
+    Optional<List<Receipt>> receipts = last.receipts();
+    Set<Integer> failed = new TreeSet<>();
+    Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    Pause pause = new Pause();
+    while (receipts.isEmpty()) {
+      failed.addAll(last.blamedNodes());
+      String why = last.failures();
+      last.cancel();
+      if (deadline.isExpired()) {
+        throw new SkerryException(
+            ErrorCode.NOT_ENOUGH_COPIES,
+            path.toString(),
+            path + ": too few storage nodes took the data (" + why + ')');
+      }
+      pause.take(deadline);
+      last = again(failed);
+      upload = Optional.of(last);
+      receipts = last.receipts();
+    }
+    return stored(last.placed(), receipts.get());
   }
 
   private ChunkUpload again(Set<Integer> failed) throws SkerryException, InterruptedException {
@@ -275,9 +323,8 @@ final class PendingChunk {
   }
 
   private void release() {
-    context.budget().giveBack(reserved);
-    reserved = 0;
-    boolean nobodyHolds = inline || upload.filter(ChunkUpload::allReceived).isPresent();
+    memory.giveBack();
+    boolean nobodyHolds = inline || received();
     sealed.ifPresent(chunk -> chunk.release(nobodyHolds));
   }
 }

@@ -1,9 +1,12 @@
 package io.skerry.client.data;
 
+import io.skerry.client.SkerryException;
 import io.skerry.client.data.ExtentPage.PlacedExtent;
+import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.bulk.ArrayPool;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMethods;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SealedLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -101,13 +104,22 @@ final class RangeFetch {
     if (plain.isPresent() || race.cancelled()) {
       return plain;
     }
-    Optional<BlockRun> made = FragmentRecovery.read(range, nodes, failures);
-    plain = made.isEmpty() ? Optional.empty() : open(List.of(made.get()));
+    plain = recovered();
     if (plain.isPresent()) {
-      race.won();
       return plain;
     }
-    return ofMembers();
+    boolean overtaken = race.decided();
+    plain = ofMembers();
+    return plain.isEmpty() && overtaken ? recovered() : plain;
+  }
+
+  private Optional<PlainRange> recovered() throws UnreadableBlockException, InterruptedException {
+    Optional<PlainRange> plain =
+        new FragmentRecovery(range, race, nodes, failures).read(made -> open(List.of(made)));
+    if (plain.isPresent()) {
+      race.won();
+    }
+    return plain;
   }
 
   private Optional<PlainRange> ofMembers() throws UnreadableBlockException, InterruptedException {
@@ -212,6 +224,15 @@ final class RangeFetch {
   /// What each member said.
   String failures() {
     return failures.isEmpty() ? "no storage node is known" : String.join("; ", failures);
+  }
+
+  SkerryException unreadable(RemotePath path) {
+    long last = range.position() + range.length() - 1;
+    String bytes = "bytes " + range.position() + " to " + last;
+    return new SkerryException(
+        ErrorCode.UNAVAILABLE,
+        path.toString(),
+        path + ": no copy of " + bytes + " can be read (" + failures() + ')');
   }
 
   /// Ends it; whoever waits for it goes away empty.

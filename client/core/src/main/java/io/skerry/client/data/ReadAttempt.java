@@ -18,9 +18,12 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long STALL_OF_SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /// Of a frame beside its blocks; all of a frame stays in memory with them.
+  private static final int ENVELOPE_BYTES_MAX = 128 << 10;
+
   private final ChunkMember member;
   private final StorageNodes nodes;
-  private final long bytesMax;
+  private final BlockRequest request;
   private final Object lock;
   private final long startedAt = System.nanoTime();
   private final List<BlockRun> frames = new ArrayList<>();
@@ -31,12 +34,11 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private long bytes;
   private long progressAt = System.nanoTime();
 
-  /// @param bytesMax sealed bytes that the range can have
   /// @param lock notified when the attempt has ended, in one way or the other
-  ReadAttempt(ChunkMember member, StorageNodes nodes, long bytesMax, Object lock) {
+  ReadAttempt(ChunkMember member, StorageNodes nodes, BlockRequest request, Object lock) {
     this.member = member;
     this.nodes = nodes;
-    this.bytesMax = bytesMax;
+    this.request = request;
     this.lock = lock;
   }
 
@@ -63,7 +65,9 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
       progressAt = System.nanoTime();
       int size = frame.payloadBytes();
       bytes += size;
-      if (bytes > bytesMax) {
+      if (bytes > request.sealedBytes()
+          || frames.size() == request.blocks()
+          || frame.run().filter(run -> run.bytes().length - size <= ENVELOPE_BYTES_MAX).isEmpty()) {
         fail("sent more than it was asked for", true);
         return;
       }
@@ -108,6 +112,13 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   boolean ended() {
     synchronized (lock) {
       return complete || failure.isPresent();
+    }
+  }
+
+  /// Whether all frames are there.
+  boolean answered() {
+    synchronized (lock) {
+      return complete && failure.isEmpty();
     }
   }
 

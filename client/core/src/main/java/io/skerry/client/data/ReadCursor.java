@@ -1,6 +1,7 @@
 package io.skerry.client.data;
 
 import io.skerry.client.SkerryException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
@@ -12,6 +13,12 @@ import java.util.Optional;
 public final class ReadCursor extends InputStream {
   /// A range is held sealed and open at the same time.
   private static final long RESERVED = 2L * FileRange.BYTES_MAX;
+
+  /// A block, unless a namespace has others.
+  private static final int PROBE_BYTES = 64 << 10;
+
+  /// A shorter gap is read: who skips little again and again needs ranges fetched ahead.
+  private static final int READ_OVER_BYTES = 256 << 10;
 
   /// For streams that nobody closes.
   private static final Cleaner CLEANER = Cleaner.create();
@@ -27,6 +34,10 @@ public final class ReadCursor extends InputStream {
   private int inCurrent;
   private long planned;
   private int depth = 2;
+
+  /// Whether nothing was read since a jump: the reader may want a few bytes only.
+  private boolean jumped;
+
   private volatile boolean closed;
 
   /// @param reader closes it, too
@@ -34,6 +45,7 @@ public final class ReadCursor extends InputStream {
   ReadCursor(ContentReader reader, long from) {
     this.reader = reader;
     this.planned = from;
+    this.jumped = from > 0;
     this.cleaning = CLEANER.register(this, new Drop(ahead, reader.context().budget()));
   }
 
@@ -69,7 +81,8 @@ public final class ReadCursor extends InputStream {
 
   /// @param length room for the reader's bytes; a range that fits is put there at once
   private boolean advance(byte[] bytes, int offset, int length) throws SkerryException {
-    fetchAhead();
+    fetchAhead(jumped ? probeEnd(length) : Long.MAX_VALUE);
+    jumped = false;
     Ahead next;
     synchronized (ahead) {
       if (closed) {
@@ -99,9 +112,14 @@ public final class ReadCursor extends InputStream {
     return true;
   }
 
+  private long probeEnd(int length) {
+    long end = Math.min(planned, reader.status().size()) + length;
+    return (end + PROBE_BYTES - 1) / PROBE_BYTES * PROBE_BYTES;
+  }
+
   /// The first range needs no permission: a reader can always go on.
-  private void fetchAhead() throws SkerryException {
-    long size = reader.status().size();
+  private void fetchAhead(long limit) throws SkerryException {
+    long size = Math.min(limit, reader.status().size());
     while (planned < size && waiting() < Math.max(1, depth)) {
       long reserved = waiting() == 0 ? 0 : RESERVED;
       if (reserved > 0 && !reader.context().budget().tryTakeAhead(reserved)) {
@@ -113,7 +131,7 @@ public final class ReadCursor extends InputStream {
         synchronized (ahead) {
           ahead.add(new Ahead(fetch, reserved));
         }
-      } catch (SkerryException e) {
+      } catch (SkerryException | RuntimeException e) {
         reader.context().budget().giveBackAhead(reserved);
         throw e;
       }
@@ -128,6 +146,26 @@ public final class ReadCursor extends InputStream {
     synchronized (ahead) {
       return ahead.size();
     }
+  }
+
+  /// Fetches little of what lies beyond the ranges that are under way.
+  @Override
+  public synchronized long skip(long count) throws IOException {
+    reader.usable();
+    long at;
+    synchronized (ahead) {
+      at = (ahead.isEmpty() ? planned : ahead.element().fetch().range().position()) - available();
+    }
+    long skipped = Math.max(0, Math.min(count, reader.status().size() - at));
+    if (at + skipped - planned <= READ_OVER_BYTES) {
+      return super.skip(skipped);
+    }
+    current.ifPresent(plain -> plain.release(reader.context().ranges()));
+    current = Optional.empty();
+    drop();
+    planned = at + skipped;
+    jumped = true;
+    return skipped;
   }
 
   @Override

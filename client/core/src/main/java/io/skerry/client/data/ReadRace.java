@@ -25,12 +25,17 @@ final class ReadRace {
   private final Iterator<ChunkMember> order;
 
   /// Guards the attempts, too.
-  private final Object lock = new Object();
+  private final Object lock;
+
+  /// The race whose answer, or end, makes this one needless.
+  private final Optional<ReadRace> rival;
 
   private final List<ReadAttempt> running = new ArrayList<>();
   private boolean cancelled;
 
-  private ReadRace(BlockRequest request, StorageNodes nodes) {
+  private ReadRace(BlockRequest request, StorageNodes nodes, Optional<ReadRace> rival) {
+    this.rival = rival;
+    this.lock = rival.map(other -> other.lock).orElseGet(Object::new);
     this.request = request;
     this.nodes = nodes;
     this.order = nodes.readOrder(request.members()).iterator();
@@ -38,17 +43,32 @@ final class ReadRace {
 
   /// Asks the best member; nothing waits here.
   static ReadRace start(BlockRequest request, StorageNodes nodes) {
-    ReadRace race = new ReadRace(request, nodes);
-    if (race.order.hasNext()) {
+    return new ReadRace(request, nodes, Optional.empty()).started();
+  }
+
+  /// The same for other blocks that are waited for only until this race is {@link #decided}.
+  ReadRace beside(BlockRequest other) {
+    return new ReadRace(other, nodes, Optional.of(this)).started();
+  }
+
+  private ReadRace started() {
+    if (order.hasNext()) {
       nodes.hedges().earn();
-      race.ask(race.order.next());
+      ask(order.next());
     }
-    return race;
+    return this;
+  }
+
+  /// Whether an answer waits to be taken, or nobody wants one any more.
+  boolean decided() {
+    synchronized (lock) {
+      return cancelled || running.stream().anyMatch(ReadAttempt::answered);
+    }
   }
 
   private void ask(ChunkMember member) {
     synchronized (lock) {
-      ReadAttempt attempt = new ReadAttempt(member, nodes, request.sealedBytes(), lock);
+      ReadAttempt attempt = new ReadAttempt(member, nodes, request, lock);
       running.add(attempt);
       ClientCalls.asyncServerStreamingCall(
           nodes.call(
@@ -74,20 +94,23 @@ final class ReadRace {
 
   /// The same for somebody who has another way to the bytes.
   ///
-  /// @return empty, too, when the last member is silent for longer than it mostly is
+  /// @return empty, too, when the last member is in trouble, or silent for longer than it mostly is
   Optional<ReadAttempt> nextUnlessSlow(long since) throws InterruptedException {
     return next(since, /* alone= */ true);
   }
 
   private Optional<ReadAttempt> next(long since, boolean alone) throws InterruptedException {
     synchronized (lock) {
-      while (!cancelled) {
+      while (!cancelled && rival.filter(ReadRace::decided).isEmpty()) {
         Optional<ReadAttempt> ended = running.stream().filter(ReadAttempt::ended).findFirst();
         if (ended.isPresent()) {
           running.remove(ended.get());
           return ended;
         }
         if (running.isEmpty() && !order.hasNext()) {
+          return Optional.empty();
+        }
+        if (alone && !order.hasNext() && !anyWell()) {
           return Optional.empty();
         }
         boolean slow = !running.isEmpty() && (alone || order.hasNext()) && tooQuiet(since);
@@ -104,6 +127,10 @@ final class ReadRace {
     }
   }
 
+  private boolean anyWell() {
+    return request.members().stream().anyMatch(nodes::seemsWell);
+  }
+
   private boolean tooQuiet(long since) {
     return quietFor(since) <= 0 && nodes.hedges().trySpend();
   }
@@ -114,8 +141,7 @@ final class ReadRace {
   }
 
   private void await(long since, boolean alone) throws InterruptedException {
-    boolean better =
-        alone || request.members().stream().anyMatch(it -> it.up() && !nodes.suspect(it.node()));
+    boolean better = alone || anyWell();
     long left =
         running.stream().mapToLong(each -> each.giveUpAfter(since, better)).min().orElseThrow();
     if (alone || order.hasNext()) {

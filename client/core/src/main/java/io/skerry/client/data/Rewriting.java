@@ -135,7 +135,7 @@ public final class Rewriting {
   private void append(PendingChunk chunk, byte[] bytes, int count)
       throws SkerryException, InterruptedException {
     for (int at = 0; at < count; ) {
-      if (chunk.full() && !(chunk.growable() && chunk.growWithin(MEMORY_WAIT_MILLIS))) {
+      if (chunk.full() && !(chunk.growable() && chunk.growFullyWithin(MEMORY_WAIT_MILLIS))) {
         throw unusable("there is no memory for a chunk of " + bytes() + " bytes");
       }
       at += chunk.append(bytes, at, count - at);

@@ -1,7 +1,6 @@
 package io.skerry.client.data;
 
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.TransferStatistics;
@@ -40,8 +39,12 @@ public final class StorageNodes {
 
   <Q, R> ClientCall<Q, R> call(
       ChunkMember member, MethodDescriptor<Q, R> method, CallOptions options) {
-    Channel channel = channels.storage(member.address(), member.name());
-    return channel.newCall(method, options);
+    try {
+      return channels.storage(member.address(), member.name()).newCall(method, options);
+    } catch (IllegalArgumentException e) {
+      // A node says itself where it is; the other members must still be asked.
+      return new RefusedCall<>("its address is of no use: " + e.getMessage());
+    }
   }
 
   /// The member failed or was silent just now.
@@ -89,6 +92,11 @@ public final class StorageNodes {
     return record != null && record.suspectUntil.get() - System.nanoTime() > 0;
   }
 
+  /// Whether nothing speaks against a member.
+  boolean seemsWell(ChunkMember member) {
+    return member.up() && !suspect(member.node());
+  }
+
   public Set<Integer> suspects() {
     Set<Integer> suspects = new TreeSet<>();
     records.keySet().stream().filter(this::suspect).forEach(suspects::add);
@@ -119,7 +127,7 @@ public final class StorageNodes {
     Map<String, List<ChunkMember>> away = new TreeMap<>();
     for (ChunkMember member : members) {
       boolean far = !site.isEmpty() && !member.site().equals(site);
-      if (far && member.up() && !suspect(member.node())) {
+      if (far && seemsWell(member)) {
         away.computeIfAbsent(member.site(), any -> new ArrayList<>()).add(member);
       } else {
         routes.add(Route.to(member));

@@ -54,11 +54,13 @@ final class Search {
       if (!row.contains(pointed)) {
         row.add(pointed);
       }
-      next = pointed;
-      position = row.indexOf(pointed);
+      next = pointed; // the row goes on where it was, or a wrong hint would hide the rest of it
       return;
     }
     position = (position + 1) % row.size();
+    if (row.get(position).equals(server)) {
+      position = (position + 1) % row.size(); // a hint has led there just now
+    }
     next = row.get(position);
   }
 

@@ -165,7 +165,9 @@ final class ContentTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SLOW") // it takes writes as ever
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"SLOW", "BABBLING"}) // they take writes as ever
   void p1LongChunksSurviveAnyMoodOfOneNode(Mood mood) throws Exception {
     files.longChunks();
     storages.get(1).mood(mood);

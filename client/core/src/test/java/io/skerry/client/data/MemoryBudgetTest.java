@@ -1,11 +1,14 @@
 package io.skerry.client.data;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class MemoryBudgetTest {
   private static final long CHUNK = 16 << 20;
@@ -45,5 +48,31 @@ final class MemoryBudgetTest {
     assertFalse(budget.take(1, 1));
     budget.giveBack(CHUNK);
     assertTrue(budget.take(1, 1));
+  }
+
+  @Test
+  @Timeout(30)
+  void nobodyWaitsForAWriterThatIsNotAtWork() throws Exception {
+    MemoryBudget budget = new MemoryBudget(CHUNK);
+    assertTrue(new ChunkMemory(budget).tryTake(CHUNK));
+
+    assertFalse(budget.takeFromWriters(1, TimeUnit.HOURS.toMillis(1)));
+  }
+
+  @Test
+  @Timeout(30)
+  void oneThatIsAtWorkIsWaitedFor() throws Exception {
+    MemoryBudget budget = new MemoryBudget(CHUNK);
+    ChunkMemory other = new ChunkMemory(budget);
+    assertTrue(other.tryTake(CHUNK));
+    other.beginWork();
+    FutureTask<Boolean> taken = new FutureTask<>(() -> budget.takeFromWriters(1, 30_000));
+    Thread waiter = new Thread(taken);
+    waiter.start();
+    await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+    other.giveBack();
+
+    assertTrue(taken.get());
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.played.PlayedCluster;
@@ -45,6 +46,23 @@ final class OpenFilesTest {
       assertEquals(List.of(inode), last(holds).getClosedList());
       assertEquals(
           1, holds.stream().filter(hold -> hold.getClosedCount() > 0).count(), "closings told");
+    }
+  }
+
+  @Test
+  void anEditorHoldsOnlyTheVersionThatItReads() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      cluster.files().holdFor(200);
+      List<HoldFilesRequest> holds = cluster.sessions().holds();
+      try (FileEditor editor = cluster.skerry().files().edit(PATH, CreateOptions.defaults())) {
+        for (int i = 0; i < 20; i++) {
+          editor.write(i, new byte[1], 0, 1);
+          assertEquals(1, editor.read(i, new byte[1], 0, 1));
+        }
+        int told = holds.size();
+        await(() -> holds.size() > told + 1);
+        assertEquals(1, last(holds).getHandlesCount());
+      }
     }
   }
 

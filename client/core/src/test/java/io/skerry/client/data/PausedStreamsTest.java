@@ -1,7 +1,9 @@
 package io.skerry.client.data;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
@@ -10,6 +12,8 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.SkerryException;
 import io.skerry.client.played.PlayedCluster;
 import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,6 +55,34 @@ final class PausedStreamsTest {
         InputStream stream = reader.stream();
         stream.close();
         assertThrows(SkerryException.class, stream::read);
+      }
+    }
+  }
+
+  @Test
+  void whoJumpsGetsLittleMoreThanHeReads() throws Exception {
+    byte[] content = new byte[3_000_000];
+    new Random(1).nextBytes(content);
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      FileSystem files = cluster.skerry().files();
+      try (FileWriter writer = files.create(PATH, CreateOptions.defaults())) {
+        writer.write(content);
+      }
+      try (FileReader reader = files.open(PATH)) {
+        InputStream stream = reader.stream(100_000);
+        assertEquals(content[100_000], (byte) stream.read());
+        assertEquals(10, stream.skip(10));
+        assertEquals(content[100_011], (byte) stream.read());
+        assertEquals(2_000_000, stream.skip(2_000_000));
+        assertEquals(content[2_100_012], (byte) stream.read());
+        long fetched =
+            cluster.skerry().statistics().nodes().stream().mapToLong(it -> it.bytesRead()).sum();
+        assertTrue(fetched < 300_000, fetched + " bytes");
+
+        assertArrayEquals(
+            Arrays.copyOfRange(content, 2_100_013, 2_900_000), stream.readNBytes(799_987));
+        assertEquals(100_000, stream.skip(Long.MAX_VALUE));
+        assertEquals(-1, stream.read());
       }
     }
   }

@@ -276,4 +276,16 @@ final class RoutingTest {
     }
     assertTrue(System.nanoTime() - begin < Duration.ofSeconds(20).toNanos());
   }
+
+  @Test
+  void aServerThatKeepsNamingADeadLeaderHidesNobody() {
+    Search search = new Search(new ArrayList<>(List.of("dead", "learner", "leader")));
+    for (int i = 0; i < 3; i++) {
+      String asked = search.next();
+      Throwable failure =
+          asked.equals("dead") ? lost() : ErrorTrailer.exception(ErrorCode.NOT_LEADER, "", "dead");
+      search.failed(asked, Verdict.of(failure));
+    }
+    assertEquals("leader", search.next());
+  }
 }

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// A namespace with room for one file, whose chunks go to all played storage nodes.
 public final class PlayedFiles extends NamespaceServiceImplBase {
@@ -53,6 +54,8 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
   private long version;
   private long size;
   private long lastChunk;
+  private UnaryOperator<OpenFileReply.Builder> opened = UnaryOperator.identity();
+  private int chunksMax = Integer.MAX_VALUE;
   private volatile int chunkBytes = CHUNK_BYTES;
   private final List<OpenFileRequest> opens = new ArrayList<>();
   private boolean strangers;
@@ -239,6 +242,10 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
       answer.onError(ErrorTrailer.exception(ErrorCode.VERSION_CONFLICT, ""));
       return;
     }
+    if (request.getChunksCount() > chunksMax) {
+      answer.onError(ErrorTrailer.exception(ErrorCode.FILE_TOO_LARGE, ""));
+      return;
+    }
     boolean brought = request.getChunksList().stream().anyMatch(c -> !c.getSealed().isEmpty());
     if (brought && sizeWith(request) > inlineTaken) {
       answer.onError(ErrorTrailer.exception(ErrorCode.NOT_INLINE, ""));
@@ -293,7 +300,17 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
     send(answer, MutationReply.getDefaultInstance());
   }
 
-  /// Readers are told that what they have open is kept for so long.
+  /// Readers are told that what they have open is kept for so long. Changes what opens are answered
+  /// with.
+  public synchronized void answerOpens(UnaryOperator<OpenFileReply.Builder> change) {
+    opened = change;
+  }
+
+  /// As if more chunks of one commit covered too many extents.
+  public synchronized void takeChunks(int most) {
+    chunksMax = most;
+  }
+
   public void holdFor(int millis) {
     holdMillis = millis;
   }
@@ -331,7 +348,7 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
       handles++;
       reply.setReadHandle(handle()).setReadHandleMillis(60_000);
     }
-    send(answer, reply.setMoreExtents(size < page.size()).build());
+    send(answer, opened.apply(reply.setMoreExtents(size < page.size())).build());
   }
 
   private ByteString handle() {

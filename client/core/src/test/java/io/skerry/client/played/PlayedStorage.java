@@ -36,7 +36,9 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     /// Answers reads after a second and a half.
     SLOW,
     /// Answers writes with a receipt for something else, reads with changed bytes.
-    LYING
+    LYING,
+    /// Answers reads with frames that have no blocks, and does not end them.
+    BABBLING
   }
 
   private final int node;
@@ -80,7 +82,11 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     return doubts.get();
   }
 
-  /// Everything that the node holds, for a search.
+  /// Everything that the node holds, for a search. Keeps a chunk that nobody has sent.
+  public void keep(long chunk, List<ByteString> blocks) {
+    chunks.put(ChunkId.newBuilder().setHigh(1).setLow(chunk).build(), new Stored(0, 0, blocks));
+  }
+
   public List<ByteString> allBlocks() {
     return chunks.values().stream().flatMap(stored -> stored.blocks().stream()).toList();
   }
@@ -176,6 +182,10 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     reads.incrementAndGet();
     Stored stored = chunks.get(request.getCapability().getChunk());
     if (mood == Mood.SILENT) {
+      return;
+    }
+    if (mood == Mood.BABBLING) {
+      answer.onNext(ReadFrame.getDefaultInstance());
       return;
     }
     if (mood == Mood.SLOW) {
