@@ -6,17 +6,27 @@ import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Acting for a user by an access token. The certificate that the token is exchanged for ends
 /// within an hour; clients ask here for the present one, which is renewed at half its life.
 public final class TokenLogin {
   private static final Duration RENEWAL_PATIENCE = Duration.ofSeconds(10);
 
+  /// A refusal is mostly for good, but a server's clock may have been wrong.
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
+
   private TokenCertificate certificate;
   private long sinceNanos;
   private long sinceMillis;
-  private boolean over;
+  private Supplier<Optional<String>> successors = Optional::empty;
+
+  /// By the texts of tokens, as of System.nanoTime().
+  private final Map<String, Long> refusedUntilNanos = new HashMap<>();
 
   private TokenLogin(TokenCertificate first) {
     take(first);
@@ -41,6 +51,13 @@ public final class TokenLogin {
     certificate = next;
     sinceNanos = System.nanoTime();
     sinceMillis = System.currentTimeMillis();
+  }
+
+  /// Goes on with another token of the same user and cluster as soon as there is one.
+  ///
+  /// @param source of the newest token; asked every few seconds
+  public synchronized void follow(Supplier<Optional<String>> source) {
+    successors = source;
   }
 
   /// The token, for whoever shall act for the user, too; a secret.
@@ -79,15 +96,42 @@ public final class TokenLogin {
   /// The certificate to use from now on, exchanged for a new one when it is time. Without an answer
   /// the old one stays until the next question.
   synchronized MutualTls renewed() {
-    if (!over && !certificate.last() && due()) {
-      try {
-        take(TokenCertificate.of(certificate.token(), RENEWAL_PATIENCE));
-      } catch (SkerryException e) {
-        // Calls fail with the service's words as soon as the old certificate is refused.
-        over = e.errorCode() == ErrorCode.TOKEN_REFUSED;
-      }
+    Optional<AccessToken> successor = successor().filter(this::worthOffering);
+    if (successor.isPresent()) {
+      exchange(successor.get());
+    } else if (!certificate.last() && due() && worthOffering(certificate.token())) {
+      exchange(certificate.token());
     }
     return certificate.tls();
+  }
+
+  private Optional<AccessToken> successor() {
+    try {
+      return successors
+          .get()
+          .filter(text -> !text.equals(text()))
+          .map(AccessToken::parse)
+          .filter(next -> next.user().equals(user()) && next.place().cluster().equals(cluster()));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty(); // it is no token; the present one serves as long as it can
+    }
+  }
+
+  private boolean worthOffering(AccessToken token) {
+    Long until = refusedUntilNanos.get(token.text());
+    return until == null || until - System.nanoTime() <= 0;
+  }
+
+  private void exchange(AccessToken token) {
+    refusedUntilNanos.values().removeIf(until -> until - System.nanoTime() <= 0);
+    try {
+      take(TokenCertificate.of(token, RENEWAL_PATIENCE));
+    } catch (SkerryException e) {
+      // Calls fail with the service's words as soon as the old certificate is refused.
+      if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
+        refusedUntilNanos.put(token.text(), System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos());
+      }
+    }
   }
 
   /// By either clock: one stands still while a machine sleeps, the other may be set back.

@@ -25,12 +25,16 @@ final class AclChanges {
   }
 
   void remove(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
-    // There is nothing to remove of a default list that is not there, and none comes to be.
-    boolean defaults = !attributes.acl(path).defaults().isEmpty();
-    change(
-        path,
-        spec.stream().filter(it -> defaults || it.getScope() == AclEntryScope.ACCESS).toList(),
-        AclChanges::without);
+    // A list of which nothing is removed stays as it is, with its mask.
+    AccessLists lists = attributes.acl(path);
+    change(path, spec.stream().filter(entry -> has(lists, entry)).toList(), AclChanges::without);
+  }
+
+  private static boolean has(AccessLists lists, org.apache.hadoop.fs.permission.AclEntry entry) {
+    List<AclEntry> there =
+        entry.getScope() == AclEntryScope.ACCESS ? lists.access() : lists.defaults();
+    return without(there, AclTranslation.entries(List.of(entry), entry.getScope())).size()
+        < there.size();
   }
 
   /// Makes a list out of the one that is there and the entries that were given.
@@ -44,12 +48,13 @@ final class AclChanges {
     AccessLists lists = attributes.acl(path);
     List<AclEntry> access = AclTranslation.entries(spec, AclEntryScope.ACCESS);
     List<AclEntry> defaults = AclTranslation.entries(spec, AclEntryScope.DEFAULT);
+    List<AclEntry> now = lists.access();
     if (!access.isEmpty()) {
-      attributes.setAcl(path, masked(change.apply(lists.access(), access), access));
+      now = masked(change.apply(now, access), access);
+      attributes.setAcl(path, now);
     }
     if (!defaults.isEmpty()) {
-      List<AclEntry> there =
-          lists.defaults().isEmpty() ? classes(lists.access()) : lists.defaults();
+      List<AclEntry> there = lists.defaults().isEmpty() ? classes(now) : lists.defaults();
       attributes.setDefaultAcl(path, masked(change.apply(there, defaults), defaults));
     }
   }
@@ -58,12 +63,13 @@ final class AclChanges {
   void set(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     List<AclEntry> access = AclTranslation.entries(spec, AclEntryScope.ACCESS);
     List<AclEntry> defaults = AclTranslation.entries(spec, AclEntryScope.DEFAULT);
-    AccessLists lists = attributes.acl(path);
+    List<AclEntry> now = attributes.acl(path).access();
     if (!access.isEmpty()) {
-      attributes.setAcl(path, masked(merged(classes(lists.access()), access), access));
+      now = masked(merged(classes(now), access), access);
+      attributes.setAcl(path, now);
     }
     if (!defaults.isEmpty()) {
-      attributes.setDefaultAcl(path, masked(merged(classes(lists.access()), defaults), defaults));
+      attributes.setDefaultAcl(path, masked(merged(classes(now), defaults), defaults));
     }
   }
 

@@ -58,6 +58,9 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
 
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
+    if (cluster != null) {
+      return; // shared by users of FileContext, for each of whom Hadoop calls this
+    }
     super.initialize(name, configuration);
     setConf(configuration);
     Settings settings = new Settings(name, configuration);
@@ -214,7 +217,7 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
   @Override
   public void setPermission(Path path, FsPermission permission) throws IOException {
     String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.finding(() -> cluster().files().setMode(file, permission.toShort()));
+    cluster().names().setPermission(file, permission.toShort());
   }
 
   @Override

@@ -9,10 +9,13 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.PathIOException;
 
 /// Opens the content of files, for reading, as new files and for appending.
 final class Content {
   private static final int DIRECTORY_MODE = 0777;
+  private static final int READ_BY_OTHERS = 044;
+  private static final int TRIES = 4;
 
   private final ClusterFileSystem owner;
   private final FileSystem files;
@@ -35,10 +38,11 @@ final class Content {
   record Creation(int mode, int umask, boolean overwrite, boolean parents) {}
 
   FSDataOutputStream create(String path, Creation how) throws IOException {
-    CreateOptions fresh = CreateOptions.defaults().withMode(how.mode() & ~how.umask());
+    CreateOptions fresh =
+        CreateOptions.defaults().withMode(how.mode() & ~how.umask()).failingIfRemoved();
     CreateOptions options = how.overwrite() ? fresh.overwriting() : fresh;
     try {
-      return written(files.create(path, options), 0);
+      return made(path, options);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents()) {
         throw Failures.ofMaking(e);
@@ -47,8 +51,34 @@ final class Content {
     return Failures.making(
         () -> {
           files.makeDirectories(parent(path), DIRECTORY_MODE, how.umask());
-          return written(files.create(path, options), 0);
+          return made(path, options);
         });
+  }
+
+  /// A file that is there stays, unless more may read it than shall read the new content: then it
+  /// goes first, as always in HDFS, and with it its owner and its key.
+  private FSDataOutputStream made(String path, CreateOptions options) throws IOException {
+    for (int i = 0; i < TRIES; i++) {
+      FileWriter writer = files.create(path, options);
+      int mode = writer.status().mode();
+      int beyond = mode & READ_BY_OTHERS & ~options.mode();
+      if (beyond == 0) {
+        return written(writer, 0);
+      }
+      writer.abort();
+      try {
+        if (files.stat(path).isSymbolicLink()) {
+          files.setMode(path, mode & ~beyond); // the link stays, and so must what it leads to
+        } else {
+          files.delete(path);
+        }
+      } catch (SkerryException e) {
+        if (!Failures.missing(e)) {
+          throw e;
+        }
+      }
+    }
+    throw new PathIOException(path, "somebody keeps making it with a mode that lets more read");
   }
 
   private static String parent(String path) {
@@ -57,7 +87,8 @@ final class Content {
   }
 
   FSDataOutputStream append(String path) throws IOException {
-    CreateOptions options = CreateOptions.defaults().appending().withoutCreating();
+    CreateOptions options =
+        CreateOptions.defaults().appending().withoutCreating().failingIfRemoved();
     FileWriter writer = Failures.finding(() -> files.create(path, options));
     return written(writer, writer.status().size());
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.hadoop.io.Text;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenIdentifier;
@@ -24,6 +25,13 @@ final class DelegationTokens {
   /// @param uri of the file system, by which tasks find the token again
   static Token<SkerryTokenIdentifier> issue(
       Connection connection, URI uri, String renewer, Duration life) throws IOException {
+    UserGroupInformation asker = UserGroupInformation.getCurrentUser();
+    if (asker.getRealUser() != null && !asker.getShortUserName().equals(connection.user())) {
+      // A service submits somebody's job, whose code would get all the rights of the service.
+      throw new AccessControlException(
+          "%s: proxy user %s gets no token of %s; give the job a token of its own user"
+              .formatted(uri, asker.getShortUserName(), connection.user()));
+    }
     Optional<TokenLogin> own = connection.login();
     if (own.isPresent()) {
       TokenLogin login = own.get();
@@ -56,11 +64,10 @@ final class DelegationTokens {
         identifier.getBytes(), password, identifier.getKind(), new Text(uri.toString()));
   }
 
-  /// The access token for a file system among the credentials of the present user.
-  static Optional<String> find(URI uri) throws IOException {
+  /// The access token for a file system among the credentials of a user.
+  static Optional<String> find(UserGroupInformation user, URI uri) {
     String service = uri.toString();
-    for (Token<? extends TokenIdentifier> token :
-        UserGroupInformation.getCurrentUser().getTokens()) {
+    for (Token<? extends TokenIdentifier> token : user.getTokens()) {
       if (token.getKind().equals(SkerryTokenIdentifier.KIND)
           && token.getService().toString().equals(service)) {
         return Optional.of(text(token));

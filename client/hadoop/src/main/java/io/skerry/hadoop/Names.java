@@ -13,6 +13,8 @@ import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 
 /// Listing, making and removing of names, by paths of the cluster.
 final class Names {
+  private static final int SET_GROUP_ID = 02000;
+
   private final FileSystem files;
   private final ClusterPaths paths;
 
@@ -108,5 +110,16 @@ final class Names {
       throw new PathIsNotEmptyDirectoryException(path);
     }
     return false;
+  }
+
+  /// Hadoop knows no set-group-id bit, and relies on what it does: new entries get the group of
+  /// their directory. So a directory keeps it.
+  void setPermission(String path, int mode) throws IOException {
+    FileStatus now = Failures.finding(() -> files.stat(path, Links.FOLLOW));
+    int kept = now.isDirectory() ? now.mode() & SET_GROUP_ID : 0;
+    // A change would cost the bit to an owner who is not of the group.
+    if (kept == 0 || now.mode() != (mode | kept)) {
+      Failures.finding(() -> files.setMode(path, mode | kept));
+    }
   }
 }

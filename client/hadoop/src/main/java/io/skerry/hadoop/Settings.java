@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.UserGroupInformation;
 
 /// What a configuration of Hadoop says of one cluster. Each key may be given for all clusters,
 /// `fs.skerry.KEY`, and for one, `fs.skerry.cluster.CLUSTER.KEY`, which wins.
@@ -81,6 +85,14 @@ final class Settings {
     return configuration.get(own) == null ? PREFIX + name : own;
   }
 
+  /// Everything that a file system behaves by.
+  Map<String, String> all() {
+    Map<String, String> all = new HashMap<>(configuration.getPropsWithPrefix(PREFIX));
+    all.put("checksums", configuration.get("dfs.checksum.combine.mode", ""));
+    all.put("umask", configuration.get(FsPermission.UMASK_LABEL, ""));
+    return all;
+  }
+
   /// The whole cluster.
   URI uri() {
     return URI.create(SCHEME + "://" + cluster);
@@ -114,13 +126,19 @@ final class Settings {
     Surroundings process = Surroundings.ofProcess();
     Surroundings surroundings =
         text(CONFIG).map(file -> process.with("SKERRY_CONFIG", file)).orElse(process);
-    Optional<String> delegated = DelegationTokens.find(uri());
+    UserGroupInformation user = UserGroupInformation.getCurrentUser();
+    URI service = uri();
+    Optional<String> delegated = DelegationTokens.find(user, service);
     try {
       ClientConfig config =
           delegated.isPresent()
               ? TokenAccess.config(
                   "delegation token", delegated.get(), Optional.empty(), surroundings)
               : ownConfig(surroundings);
+      if (delegated.isPresent()) {
+        // Jobs that outlive a token are handed the next one in the same credentials.
+        config.login().orElseThrow().follow(() -> DelegationTokens.find(user, service));
+      }
       Optional<String> site = text(SITE);
       if (site.isPresent()) {
         config = config.withSite(site.get());

@@ -20,7 +20,7 @@ public final class SkerryFs extends DelegateToFileSystem {
   public SkerryFs(URI uri, Configuration configuration) throws IOException, URISyntaxException {
     super(
         uri,
-        new SkerryFileSystem(),
+        SharedFileSystems.of(uri, configuration),
         configuration,
         Settings.SCHEME,
         // Asked for by the file system itself, which names the cluster and needs no port.

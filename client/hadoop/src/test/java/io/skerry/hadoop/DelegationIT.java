@@ -11,7 +11,9 @@ import java.net.URI;
 import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
@@ -69,6 +71,37 @@ final class DelegationIT {
       awaitRefusal(files);
     }
     assertThrows(IOException.class, () -> open(credentials, bare));
+  }
+
+  @Test
+  void aServiceDoesNotHandItsRightsToThoseItActsFor() throws Exception {
+    UserGroupInformation bob =
+        UserGroupInformation.createProxyUser("bob", UserGroupInformation.getCurrentUser());
+    try (FileSystem files = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
+      PrivilegedExceptionAction<Token<?>> asking = () -> files.getDelegationToken("yarn");
+      assertThrows(AccessControlException.class, () -> bob.doAs(asking));
+    }
+  }
+
+  @Test
+  void aLongJobGoesOnWithTheNextToken() throws Exception {
+    UserGroupInformation task = UserGroupInformation.createRemoteUser("container");
+    PrivilegedExceptionAction<FileSystem> opening =
+        () -> FileSystem.newInstance(CLUSTER, new Configuration(false));
+    try (FileSystem own = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
+      task.addToken(own.getDelegationToken("yarn"));
+      try (FileSystem files = task.doAs(opening);
+          FSDataOutputStream out = files.create(new Path("/demo/of-long-job"))) {
+        Token<?> next = own.getDelegationToken("yarn");
+        task.addToken(next);
+        Instant deadline = Instant.now().plus(BOUND);
+        while (!Arrays.equals(next.getPassword(), files.getDelegationToken("").getPassword())) {
+          assertTrue(Instant.now().isBefore(deadline), "still the first token");
+          Thread.sleep(100);
+        }
+        out.write(1);
+      }
+    }
   }
 
   private static void awaitRefusal(FileSystem files) throws Exception {

@@ -2,8 +2,12 @@ package io.skerry.hadoop;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
@@ -78,5 +82,91 @@ final class LikeHdfsIT {
       assertEquals(content.length - 1, in.read(1, buffer));
     }
     assertEquals(ByteBuffer.wrap(content, 1, content.length - 1), buffer.flip());
+  }
+
+  /// Or a task whose directory another job has cleared away would succeed without any output.
+  @Test
+  void aWriterLearnsThatItsFileIsGoneButMayFollowIt() throws IOException {
+    Path moved = new Path("/demo/moved/part");
+    try (FSDataOutputStream out = files.create(new Path("/demo/attempt/part"))) {
+      assertTrue(files.rename(new Path("/demo/attempt"), moved.getParent()));
+      out.write(1);
+    }
+    FSDataOutputStream out = files.append(moved);
+    out.write(2);
+    assertTrue(files.delete(moved.getParent(), /* recursive= */ true));
+    assertThrows(FileNotFoundException.class, out::close);
+  }
+
+  @Test
+  void whoOverwritesAFileSaysWhoMayReadIt() throws IOException {
+    Path file = new Path("/demo/secret");
+    files.create(file).close();
+    files.create(file, new FsPermission((short) 0600), true, 1, (short) 1, 1, null).close();
+    assertEquals(0600, files.getFileStatus(file).getPermission().toShort());
+
+    Path link = new Path("/demo/to-secret");
+    files.createSymlink(file, link, /* createParent= */ false);
+    files.setPermission(file, new FsPermission((short) 0644));
+    files.create(link, new FsPermission((short) 0640), true, 1, (short) 1, 1, null).close();
+    assertTrue(files.getFileLinkStatus(link).isSymlink());
+    assertEquals(0640, files.getFileStatus(file).getPermission().toShort());
+  }
+
+  @Test
+  void changesOfListsGiveNoRightsByTheWay() throws IOException {
+    Path folder = new Path("/demo/closing");
+    files.mkdirs(folder);
+    files.setAcl(
+        folder,
+        AclEntry.parseAclSpec("user::rwx,group::---,other::---,default:user:bob:rwx", true));
+    assertTrue(
+        files
+            .getAclStatus(folder)
+            .getEntries()
+            .containsAll(AclEntry.parseAclSpec("default:group::---,default:other::---", true)));
+
+    files.modifyAclEntries(folder, AclEntry.parseAclSpec("user:bob:rwx", true));
+    files.setPermission(folder, new FsPermission((short) 0700));
+    files.removeAclEntries(folder, AclEntry.parseAclSpec("user:alice", false));
+    assertEquals(0700, files.getFileStatus(folder).getPermission().toShort() & 0777);
+  }
+
+  @Test
+  void aDirectoryGoesOnHandingItsGroupDown() throws IOException {
+    io.skerry.client.FileSystem library = ((SkerryFileSystem) files).cluster().files();
+    Path folder = new Path("/demo/of-group");
+    files.mkdirs(folder);
+    library.setMode(folder.toString(), 02775);
+    files.setPermission(folder, new FsPermission((short) 0770));
+    assertEquals(02770, library.stat(folder.toString()).mode());
+  }
+
+  /// It has more extents than an open brings along.
+  @Test
+  void aLogIsReadWhileItGrows() throws IOException {
+    Path file = new Path("/demo/log");
+    byte[] lines = new byte[1_030];
+    new Random(2).nextBytes(lines);
+    try (FSDataOutputStream out = files.create(file)) {
+      for (byte line : lines) {
+        out.write(line);
+        out.hflush();
+      }
+      try (FSDataInputStream in = files.open(file)) {
+        out.write(0);
+        out.hflush();
+        assertArrayEquals(lines, in.readNBytes(lines.length));
+      }
+    }
+  }
+
+  @Test
+  void contextsOfOneUserShareAClient() throws IOException {
+    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
+    SkerryFileSystem first = SharedFileSystems.of(files.getUri(), configuration);
+    assertSame(first, SharedFileSystems.of(files.getUri(), new Configuration(configuration)));
+    configuration.set("fs.skerry.root", "/demo");
+    assertNotSame(first, SharedFileSystems.of(files.getUri(), configuration));
   }
 }

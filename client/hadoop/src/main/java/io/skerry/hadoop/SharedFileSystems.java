@@ -1,0 +1,40 @@
+package io.skerry.hadoop;
+
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.security.UserGroupInformation;
+
+/// The file systems behind users of `FileContext`. Hadoop keeps none of them, closes none, and asks
+/// for a new one with every path of another file system than the context's; each has threads,
+/// connections and memory.
+final class SharedFileSystems {
+  private static final Map<Key, WeakReference<SkerryFileSystem>> IN_USE = new HashMap<>();
+
+  private SharedFileSystems() {}
+
+  private record Key(UserGroupInformation user, URI cluster, Map<String, String> settings) {}
+
+  /// One that is initialized.
+  static SkerryFileSystem of(URI uri, Configuration configuration) throws IOException {
+    Settings settings = new Settings(uri, configuration);
+    Key key = new Key(UserGroupInformation.getCurrentUser(), settings.uri(), settings.all());
+    synchronized (IN_USE) {
+      IN_USE.values().removeIf(known -> known.refersTo(null));
+      WeakReference<SkerryFileSystem> known = IN_USE.get(key);
+      SkerryFileSystem shared = known == null ? null : known.get();
+      if (shared != null) {
+        return shared;
+      }
+    }
+    SkerryFileSystem made = new SkerryFileSystem();
+    made.initialize(uri, configuration); // may wait for a cluster
+    synchronized (IN_USE) {
+      IN_USE.put(key, new WeakReference<>(made));
+    }
+    return made;
+  }
+}
