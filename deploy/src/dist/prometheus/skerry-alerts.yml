@@ -1,5 +1,5 @@
 # Alerts for Prometheus (rule_files). They expect the scrape configuration of deploy/README.md:
-# job "skerry", every status port of every machine.
+# job "skerry", every status port of every machine, each with the label "machine", all in one Prometheus.
 groups:
   - name: skerry
     rules:
@@ -24,7 +24,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) does not answer"
           description: "The others go on. skerry health says what is missing."
 
       - alert: SkerryDegraded
@@ -48,19 +48,19 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has less than a tenth of its room left"
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) has less than a tenth of its room left"
           description: "Add a storage node, or delete something: skerry node list."
 
       - alert: SkerryDamage
         expr: increase(skerry_storage_scrub_damaged_total[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.instance }} has lost something"
+          summary: "The disk of {{ $labels.machine }} ({{ $labels.instance }}) has lost something"
           description: "Good copies take its place by themselves. Where it happens again, replace the disk."
 
       - alert: SkerryDiskLost
         expr: skerry_storage_disks_lost > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has left out one of its disks"
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) has left out one of its disks"
           description: "skerry health says which and why. Replace it, and start the node again."

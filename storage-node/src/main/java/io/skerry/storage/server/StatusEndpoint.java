@@ -36,11 +36,15 @@ final class StatusEndpoint implements AutoCloseable {
       JsonMapper json = new JsonMapper();
       server.createContext(
           "/health",
-          exchange ->
-              answer(exchange, "application/json", json.writeValueAsString(health.get()) + "\n"));
+          exchange -> {
+            Map<String, Object> page = health.get();
+            int code = "failed".equals(page.get("status")) ? 503 : 200;
+            answer(exchange, code, "application/json", json.writeValueAsString(page) + "\n");
+          });
       server.createContext(
           "/metrics",
-          exchange -> answer(exchange, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+          exchange ->
+              answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
       server.setExecutor(endpoint.threads);
       server.start();
       return endpoint;
@@ -50,12 +54,13 @@ final class StatusEndpoint implements AutoCloseable {
     }
   }
 
-  private static void answer(HttpExchange exchange, String type, String text) throws IOException {
+  private static void answer(HttpExchange exchange, int code, String type, String text)
+      throws IOException {
     try (exchange) {
       boolean get = exchange.getRequestMethod().equals("GET");
       byte[] body = (get ? text : "only GET is served here\n").getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", get ? type : "text/plain");
-      exchange.sendResponseHeaders(get ? 200 : 405, body.length);
+      exchange.sendResponseHeaders(get ? code : 405, body.length);
       try (OutputStream out = exchange.getResponseBody()) {
         out.write(body);
       }

@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry key add /etc/skerry/keys/master.key",
-      "  skerry key add /etc/skerry/keys/master.key --transit https://vault.example.org:8200 \\",
-      "         --token-file /etc/skerry/keys/vault-token"
+      "  skerry key add master.key",
+      "  skerry key add master.key --transit https://vault.example.org:8200 \\",
+      "         --token-file /var/lib/skerry/keys/vault-token"
     })
 public final class KeyAdd implements Callable<Integer> {
   private static final int KEY_BYTES = 32;

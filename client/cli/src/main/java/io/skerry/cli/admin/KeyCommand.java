@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     footer = {
       "  skerry --as admin key list",
       "  skerry --as admin key rotate /demo",
-      "  skerry key add /etc/skerry/keys/master.key",
+      "  skerry key add master.key",
       "  skerry --as admin key rotate --master",
       "  skerry --as admin key erase /demo --confirm demo"
     })

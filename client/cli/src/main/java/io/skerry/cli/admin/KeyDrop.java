@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             + " them. What was erased (skerry key erase) is gone for good when every copy of the"
             + " former keys is destroyed.",
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry --as admin key drop /etc/skerry/keys/master.key"})
+    footer = {"  skerry --as admin key drop master.key"})
 public final class KeyDrop implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";

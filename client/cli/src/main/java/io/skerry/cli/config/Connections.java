@@ -113,10 +113,15 @@ public final class Connections {
     if (wanted.isPresent()) {
       return profiles.named(wanted.get());
     }
-    return LocalFile.of(shell.surroundings())
-        .filter(Connections::running)
-        .map(LocalFile::profile)
-        .orElseGet(profiles::preset);
+    Optional<LocalFile> local = LocalFile.of(shell.surroundings()).filter(Connections::running);
+    Optional<LocalFile> foreign =
+        local.isPresent() ? Optional.empty() : LocalFile.foreign(shell.surroundings());
+    if (foreign.filter(Connections::running).isPresent()) {
+      throw Failure.of(
+          foreign.get().folder()
+              + ": is somebody else's cluster; say which one you mean, by -C or by SKERRY_DIR");
+    }
+    return local.map(LocalFile::profile).orElseGet(profiles::preset);
   }
 
   private Optional<String> wanted(Optional<String> named) {

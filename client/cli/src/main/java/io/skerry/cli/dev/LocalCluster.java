@@ -15,6 +15,7 @@ import io.skerry.proto.security.MutualTls;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -41,8 +42,17 @@ public final class LocalCluster {
             .map(shell::local)
             .or(() -> shell.variable("SKERRY_DIR").map(shell::local))
             .or(() -> LocalFile.of(shell.surroundings()).map(LocalFile::folder))
-            .orElseGet(() -> shell.directory().resolve(LocalFile.FOLDER));
+            .orElseGet(() -> here(shell));
     return new LocalCluster(shell, new LocalLayout(folder));
+  }
+
+  private static Path here(Shell shell) {
+    Path folder = shell.directory().resolve(LocalFile.FOLDER);
+    if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
+        && !LocalFile.trusted(folder, shell.surroundings())) {
+      throw Failure.of(folder + ": is somebody else's; if you trust him, name it by SKERRY_DIR");
+    }
+    return folder;
   }
 
   public Shell shell() {

@@ -10,7 +10,9 @@ import io.skerry.client.config.ClientFile;
 import io.skerry.proto.security.JoinToken;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +105,7 @@ public final class JoinCommand implements Callable<Integer> {
       throw Failure.of(directory.get() + ": has a conf folder already");
     }
     if (token.equals("-")) {
-      token = new String(System.in.readAllBytes(), StandardCharsets.UTF_8).strip();
+      token = firstLine();
     }
     try {
       JoinToken.parse(token);
@@ -170,5 +172,15 @@ public final class JoinCommand implements Callable<Integer> {
             identity.cluster(), identity.metadataServers(), identity.name(), folder));
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     shell.terminal().line("settings: " + config);
+  }
+
+  /// Whoever pastes a token ends the line, not the input.
+  private static String firstLine() {
+    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 }

@@ -3,7 +3,9 @@ package io.skerry.cli.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Globals;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
@@ -105,15 +107,40 @@ class ConnectionsTest {
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
   }
 
-  @Test
-  void aRunningLocalClusterComesBeforeTheFile() throws IOException {
+  private void runLocalCluster() throws IOException {
     Path node = Files.createDirectories(home.resolve(".skerry/nodes/m1"));
     Files.writeString(
         home.resolve(".skerry/cluster.yaml"),
         "cluster: skerry-1\nservers: [\"127.0.0.1:5\"]\nidentity: alice\n");
     PidFile.in(node).write(ProcessHandle.current().pid());
+  }
+
+  @Test
+  void aRunningLocalClusterComesBeforeTheFile() throws IOException {
+    runLocalCluster();
 
     assertEquals("skerry-1", select(Map.of(), Optional.empty()).name());
+  }
+
+  @Test
+  void aLocalClusterOfSomebodyElseCountsOnlyIfItIsNamed() throws IOException {
+    assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "only root gives folders away");
+    runLocalCluster();
+    Path folder = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
+
+    assertThrows(Failure.class, () -> select(Map.of(), Optional.empty()));
+    assertEquals("prod", select(Map.of(), Optional.of("prod")).name());
+    assertEquals("skerry-1", select(Map.of("SUDO_UID", "4711"), Optional.empty()).name());
+    assertEquals(
+        "skerry-1", select(Map.of("SKERRY_DIR", folder.toString()), Optional.empty()).name());
+  }
+
+  @Test
+  void joiningAgainTakesTheServersOfToday() throws IOException {
+    ClientFile file = ClientFile.of(shell(Map.of()).surroundings());
+    Files.writeString(file.path(), file.with("prod", List.of("n:1"), "bob", home.resolve("b")));
+
+    assertEquals(List.of("n:1"), select(Map.of(), Optional.empty()).servers());
   }
 
   @Test

@@ -150,12 +150,16 @@ public record ClientFile(Path path, Optional<Yaml> content) {
         .orElseGet(TreeMap::new);
   }
 
-  /// The file's text with one more cluster and identity; what was there stays, comments do not.
+  /// The file's text with one more cluster and identity; what was there stays, but for comments and
+  /// that cluster's servers.
   public String with(String profile, List<String> servers, String identity, Path files) {
     Map<String, Object> values = new TreeMap<>(content.map(Yaml::values).orElse(Map.of()));
     Map<String, Object> clusters = copy("clusters");
-    clusters.putIfAbsent(
-        profile, Map.of("servers", new ArrayList<>(servers), "identity", identity));
+    Map<String, Object> cluster = new TreeMap<>();
+    content.ifPresent(yaml -> cluster.putAll(yaml.section("clusters").section(profile).values()));
+    cluster.put("servers", new ArrayList<>(servers)); // a restored cluster keeps its name
+    cluster.putIfAbsent("identity", identity);
+    clusters.put(profile, cluster);
     Map<String, Object> identities = copy("identities");
     String key = identities.containsKey(identity) ? identity + '@' + profile : identity;
     identities.put(
