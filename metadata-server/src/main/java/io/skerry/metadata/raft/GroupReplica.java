@@ -337,7 +337,7 @@ public final class GroupReplica implements AutoCloseable {
     GroupStateMachine machine = new GroupStateMachine(identity, store, events);
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.enter(settings.name(), lease);
-    TransportOptions options = new TransportOptions(transport, lease);
+    TransportOptions options = new TransportOptions(transport, lease, events::others);
     if (!ElectionTimers.with(
         succession, () -> node.init(NodeTuning.options(settings, options, machine)))) {
       closed = true;

@@ -1,7 +1,6 @@
 package io.skerry.metadata.raft.transport;
 
 import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -28,7 +27,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     this.endpoint = endpoint;
   }
 
-  private record Pending(OneAnswer answer, long deadlineNanos) {}
+  private record Pending(List<OneAnswer> answers, long deadlineNanos) {}
 
   static AppendStream open(ManagedChannel channel, Endpoint endpoint) {
     AppendStream stream = new AppendStream(endpoint);
@@ -43,14 +42,14 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
   }
 
   /// Sends in the order of the calls; false if the stream has failed and nothing was sent.
-  synchronized boolean send(AppendEntriesRequest request, OneAnswer answer, long timeoutMillis) {
+  synchronized boolean send(EntryQueue.Append append) {
     if (failed || requests.isEmpty()) {
       return false;
     }
     long sequence = ++lastSequence;
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    pending.put(sequence, new Pending(answer, deadline));
-    requests.get().onNext(new Envelope(sequence, request));
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(append.timeoutMillis());
+    pending.put(sequence, new Pending(append.answers(), deadline));
+    requests.get().onNext(new Envelope(sequence, append.request()));
     return true;
   }
 
@@ -66,7 +65,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       answered = pending.remove(response.sequence());
     }
     if (answered != null) {
-      answered.answer().complete(response.message());
+      answered.answers().forEach(answer -> answer.complete(response.message()));
     }
   }
 
@@ -93,7 +92,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       requests.ifPresent(it -> it.cancel("failed", failure));
     }
     for (Pending one : waiting) {
-      one.answer().fail(failure);
+      one.answers().forEach(answer -> answer.fail(failure));
     }
   }
 }

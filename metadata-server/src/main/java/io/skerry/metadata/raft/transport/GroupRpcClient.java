@@ -21,6 +21,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.raft.lease.Candidature;
 import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.Moment;
+import io.skerry.metadata.raft.transport.EntryQueue.Append;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,9 +40,12 @@ final class GroupRpcClient implements RpcClient {
   private static final int STREAM_ATTEMPTS = 2;
 
   private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
+  private Quorum quorum = new Quorum(List::of);
   private Optional<RaftTransport> transport = Optional.empty();
   private Optional<ReplicatorGroup> replicators = Optional.empty();
   private Optional<LeaseBook> lease = Optional.empty();
+  private volatile boolean stopped;
 
   /// One of the two streams to a peer.
   private record Lane(Endpoint peer, boolean heartbeats) {}
@@ -51,12 +57,14 @@ final class GroupRpcClient implements RpcClient {
     }
     transport = Optional.of(own.transport());
     lease = Optional.of(own.lease());
+    quorum = new Quorum(own.others());
     own.transport().register(this);
     return true;
   }
 
   @Override
   public void shutdown() {
+    stopped = true;
     transport.ifPresent(it -> it.unregister(this));
     for (AppendStream stream : streams.values()) {
       stream.fail(new RemotingException("the group is stopping"));
@@ -136,9 +144,7 @@ final class GroupRpcClient implements RpcClient {
     RaftMethod method =
         RaftMethod.of(request)
             .orElseThrow(() -> new RemotingException("not sent: " + request.getClass().getName()));
-    if (transport().blocked(endpoint.toString())) {
-      throw new RemotingException("traffic to " + endpoint + " is blocked");
-    }
+    requireOpen(endpoint);
     if (request instanceof AppendEntriesRequest entries) {
       append(endpoint, entries, callback, timeoutMillis);
       return;
@@ -149,6 +155,12 @@ final class GroupRpcClient implements RpcClient {
             ? Invitation.telling(handOver, lease().handingOver(handOver.getTerm()))
             : (Message) request;
     unary(endpoint, new Outgoing(sent, message), callback, timeoutMillis);
+  }
+
+  private void requireOpen(Endpoint endpoint) throws RemotingException {
+    if (transport().blocked(endpoint.toString())) {
+      throw new RemotingException("traffic to " + endpoint + " is blocked");
+    }
   }
 
   private record Outgoing(RaftMethod method, Message request) {}
@@ -169,14 +181,31 @@ final class GroupRpcClient implements RpcClient {
       Endpoint endpoint, AppendEntriesRequest request, InvokeCallback callback, long timeoutMillis)
       throws RemotingException {
     LeaseBook book = lease();
-    Acknowledgement answer =
-        new Acknowledgement(
-            callback,
-            book,
-            endpoint.toString(),
-            request.getTerm(),
-            book.sending(request.getTerm(), request.getCommittedIndex()));
-    stream(new Lane(endpoint, heartbeat(request)), request, answer, timeoutMillis);
+    String peer = endpoint.toString();
+    // The peer's promise counts from now at the earliest.
+    Moment sent = book.sending(request.getTerm(), request.getCommittedIndex());
+    long term = request.getTerm();
+    int entries = request.getEntriesCount();
+    long last = request.getPrevLogIndex() + entries;
+    Runnable accepted =
+        () -> {
+          book.acknowledged(peer, term, sent);
+          if (entries > 0) {
+            quorum.stored(peer, term, last);
+          }
+        };
+    OneAnswer answer = new OneAnswer(new Acknowledgement(callback, term, accepted));
+    Append append = new Append(request, List.of(answer), timeoutMillis);
+    if (heartbeat(request)) {
+      stream(new Lane(endpoint, true), append);
+    } else {
+      queues.computeIfAbsent(endpoint, this::queue).add(append, quorum.spare(peer, term));
+    }
+  }
+
+  private EntryQueue queue(Endpoint peer) {
+    return new EntryQueue(
+        append -> stream(new Lane(peer, false), append), transport()::later, System::nanoTime);
   }
 
   /// How a request for a vote is sent, if it may be.
@@ -189,15 +218,16 @@ final class GroupRpcClient implements RpcClient {
     return invited ? RaftMethod.REQUEST_INVITED_VOTE : RaftMethod.REQUEST_VOTE;
   }
 
-  private void stream(
-      Lane lane, AppendEntriesRequest request, InvokeCallback callback, long timeoutMillis)
-      throws RemotingException {
-    OneAnswer answer = new OneAnswer(callback);
+  private void stream(Lane lane, Append append) throws RemotingException {
+    if (stopped) {
+      throw new RemotingException("the group is stopping");
+    }
+    requireOpen(lane.peer());
     ManagedChannel channel = channel(lane.peer());
     for (int attempt = 0; attempt < STREAM_ATTEMPTS; attempt++) {
       AppendStream stream =
           streams.computeIfAbsent(lane, key -> AppendStream.open(channel, key.peer()));
-      if (stream.send(request, answer, timeoutMillis)) {
+      if (stream.send(append)) {
         return;
       }
       streams.remove(lane, stream);

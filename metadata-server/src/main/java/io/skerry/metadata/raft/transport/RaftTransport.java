@@ -13,6 +13,7 @@ import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -170,7 +171,7 @@ public final class RaftTransport implements AutoCloseable {
         () -> {
           ConnectivityState state = channel.getState(false);
           if (state == ConnectivityState.READY) {
-            later(() -> clients.forEach(client -> client.connected(endpoint)));
+            later(Duration.ZERO, () -> clients.forEach(client -> client.connected(endpoint)));
           }
           if (state != ConnectivityState.SHUTDOWN) {
             watch(endpoint, channel, state);
@@ -178,9 +179,10 @@ public final class RaftTransport implements AutoCloseable {
         });
   }
 
-  private void later(Runnable task) {
+  /// Runs a short task after that time, unless the transport is closed by then.
+  void later(Duration delay, Runnable task) {
     try {
-      timer.execute(task);
+      var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       if (!closed) {
         throw e;

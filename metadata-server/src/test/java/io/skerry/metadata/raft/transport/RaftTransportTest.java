@@ -36,6 +36,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -180,7 +181,7 @@ final class RaftTransportTest {
   @Test
   void nobodyAsksForVotesRightAfterTheStart() {
     GroupRpcClient client = new GroupRpcClient();
-    client.init(new TransportOptions(transport, book()));
+    client.init(new TransportOptions(transport, book(), List::of));
     Endpoint peer = new Endpoint("127.0.0.1", port.getPort());
     Message vote =
         RpcRequests.RequestVoteRequest.newBuilder()
@@ -201,7 +202,7 @@ final class RaftTransportTest {
   @Test
   void blockedPeerGetsNothing() {
     GroupRpcClient client = new GroupRpcClient();
-    client.init(new TransportOptions(transport, book()));
+    client.init(new TransportOptions(transport, book(), List::of));
     Endpoint peer = new Endpoint("127.0.0.1", port.getPort());
     transport.block(peer.toString(), true);
     assertThrows(RemotingException.class, () -> client.invokeSync(peer, PING, 5_000));
