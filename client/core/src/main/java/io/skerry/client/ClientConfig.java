@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 /// @param servers gRPC addresses of metadata servers, host:port; one that runs is enough to start
 /// @param tls certificate, key and authority of the caller
 /// @param site where the client stands; copies at the same site are read first; empty: nowhere
+/// @param rack where it stands at that site; empty: not known
 /// @param callTimeout after which a call that got no answer fails
 /// @param parallelism block ranges fetched at once for each open file
 /// @param memoryBytes for file contents in flight, over all open files; up to a quarter more stays
@@ -37,6 +38,7 @@ public record ClientConfig(
     List<String> servers,
     MutualTls tls,
     String site,
+    String rack,
     Duration callTimeout,
     int parallelism,
     long memoryBytes,
@@ -102,6 +104,7 @@ public record ClientConfig(
         servers,
         tls,
         "",
+        "",
         CALL_TIMEOUT,
         PARALLELISM,
         memoryBytesFor(Runtime.getRuntime().maxMemory()),
@@ -153,8 +156,16 @@ public record ClientConfig(
     return with(it -> it.servers = value);
   }
 
+  /// Says where the client stands.
+  ///
+  /// @param value a site, or a site and a rack there: "berlin/r7"
   public ClientConfig withSite(String value) {
-    return with(it -> it.site = value);
+    int slash = value.indexOf('/');
+    return with(
+        it -> {
+          it.site = slash < 0 ? value : value.substring(0, slash);
+          it.rack = slash < 0 ? "" : value.substring(slash + 1);
+        });
   }
 
   public ClientConfig withCallTimeout(Duration value) {
@@ -206,6 +217,7 @@ public record ClientConfig(
         it.servers,
         it.tls,
         it.site,
+        it.rack,
         it.callTimeout,
         it.parallelism,
         it.memoryBytes,
@@ -224,6 +236,7 @@ public record ClientConfig(
     private List<String> servers = servers();
     private MutualTls tls = tls();
     private String site = site();
+    private String rack = rack();
     private Duration callTimeout = callTimeout();
     private int parallelism = parallelism();
     private long memoryBytes = memoryBytes();

@@ -49,7 +49,7 @@ public final class Skerry implements AutoCloseable {
     boolean keeps = config.metadataCacheBytes() > 0;
     sessions = new Sessions(router, keeps);
     delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
-    nodes = new StorageNodes(channels, config.site());
+    nodes = new StorageNodes(channels, config.site(), config.rack());
     MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
     AdminCalls admin = new AdminCalls(calls);
     ContentCalls content = new ContentCalls(calls);

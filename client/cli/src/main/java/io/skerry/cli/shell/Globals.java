@@ -25,7 +25,8 @@ public final class Globals {
       paramLabel = "SITE",
       scope = ScopeType.INHERIT,
       description =
-          "Where this client stands: it reads the nearest copies, and sends to other sites once.")
+          "Where this client stands, SITE or SITE/RACK: it reads the nearest copies, and sends to"
+              + " other sites once.")
   private Optional<String> site = Optional.empty();
 
   @Option(

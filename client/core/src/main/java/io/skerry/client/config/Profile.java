@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /// One cluster that this user knows: addresses of metadata servers and the identities to use there.
 ///
 /// @param name as `-C` selects it
-/// @param site where the client stands; empty: not said
+/// @param site where the client stands, SITE or SITE/RACK; empty: not said
 /// @param identity the default one
 /// @param metadata how answers about names may be kept
 /// @param content where what is read of files is kept; empty: nowhere

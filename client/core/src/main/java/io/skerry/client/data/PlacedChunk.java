@@ -66,6 +66,7 @@ record PlacedChunk(
                 node.getName(),
                 node.getAddress(),
                 node.getSite(),
+                node.getRack(),
                 node.getUp(),
                 proof(grant, mac)));
       }

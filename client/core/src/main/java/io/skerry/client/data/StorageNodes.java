@@ -29,12 +29,14 @@ public final class StorageNodes {
 
   private final Channels channels;
   private final String site;
+  private final String rack;
   private final Map<Integer, NodeRecord> records = new ConcurrentHashMap<>();
   private final HedgeBudget hedges = new HedgeBudget();
 
-  public StorageNodes(Channels channels, String site) {
+  public StorageNodes(Channels channels, String site, String rack) {
     this.channels = channels;
     this.site = site;
+    this.rack = rack;
   }
 
   /// Where the client stands; empty: nowhere.
@@ -120,17 +122,23 @@ public final class StorageNodes {
     return suspects;
   }
 
-  /// The members in the order in which to read: those that seem well, at the own site, fast.
+  /// The members in the order in which to read: those that seem well, at the own site, fast. The
+  /// own rack makes up for one doubling of the time to answer and no more, so that a node there
+  /// that is busy shares its readers with the others.
   List<ChunkMember> readOrder(List<ChunkMember> members) {
     List<Ranked> ranked = new ArrayList<>(members.size());
     for (ChunkMember member : members) {
       NodeRecord record = records.get(member.node());
+      int level = record == null ? 0 : record.times.level();
+      boolean near = member.site().equals(site);
+      boolean inRack = near && !rack.isEmpty() && member.rack().equals(rack);
       ranked.add(
           new Ranked(
               member,
               (member.up() ? 0 : 2) + (suspect(member.node()) ? 1 : 0),
-              member.site().equals(site) ? 0 : 1,
-              record == null ? 0 : record.times.level(),
+              near ? 0 : 1,
+              inRack ? level - 1 : level,
+              inRack ? 0 : 1,
               ThreadLocalRandom.current().nextInt()));
     }
     ranked.sort(Ranked.ORDER);
@@ -173,11 +181,13 @@ public final class StorageNodes {
   }
 
   /// Sorts members for reading; latency counts in powers of two, so that equals share the load.
-  private record Ranked(ChunkMember member, int trouble, int distance, int latency, int lot) {
+  private record Ranked(
+      ChunkMember member, int trouble, int distance, int latency, int rack, int lot) {
     static final Comparator<Ranked> ORDER =
         Comparator.comparingInt(Ranked::trouble)
             .thenComparingInt(Ranked::distance)
             .thenComparingInt(Ranked::latency)
+            .thenComparingInt(Ranked::rack)
             .thenComparingInt(Ranked::lot);
   }
 

@@ -13,7 +13,7 @@ final class DirectNodes implements AutoCloseable {
 
   private final PlayedCluster cluster = new PlayedCluster();
   private final Channels channels = new Channels(cluster.config().tls());
-  private final StorageNodes nodes = new StorageNodes(channels, "a");
+  private final StorageNodes nodes = new StorageNodes(channels, "a", "");
 
   DirectNodes() throws Exception {}
 
@@ -32,7 +32,7 @@ final class DirectNodes implements AutoCloseable {
             .setPg(PG)
             .build();
     String address = cluster.servers().get(node - 1).address();
-    return new ChunkMember(node, "s" + node, address, site, up, proof);
+    return new ChunkMember(node, "s" + node, address, site, "r1", up, proof);
   }
 
   @Override

@@ -23,7 +23,8 @@ final class PatienceTest {
   private final Patience patience = new Patience(MEMBERS, TWO, Set.of(), "a");
 
   private static ChunkMember member(int node, String site, boolean up) {
-    return new ChunkMember(node, "s" + node, "", site, up, CapabilityProof.getDefaultInstance());
+    return new ChunkMember(
+        node, "s" + node, "", site, "r1", up, CapabilityProof.getDefaultInstance());
   }
 
   private static long millis(long nanos) {

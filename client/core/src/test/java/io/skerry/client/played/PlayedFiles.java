@@ -132,6 +132,7 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
             .setName(name)
             .setAddress(address)
             .setSite("a")
+            .setRack("r" + node)
             .setUp(true)
             .build());
   }
