@@ -131,6 +131,10 @@
               </artifactSet>
               <relocations>
                 <relocation>
+                  <pattern>com.github.benmanes</pattern>
+                  <shadedPattern>${shade.prefix}.com.github.benmanes</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.google</pattern>
                   <shadedPattern>${shade.prefix}.com.google</shadedPattern>
                 </relocation>

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
 /// @param metadataStaleness how old an answer may be although somebody else may have changed
 ///   something since; zero: not at all. It may come from that memory, or from a metadata server at
 ///   the client's own site that does not lead
+/// @param blockCacheBytes of memory, beside memoryBytes, for blocks that were read here and there;
+///   0: none are kept
 /// @param contentCache keeps what was read of files, for the next time; empty: nothing is kept
 /// @param leaderHints remembers leaders between processes, so that the first call goes right
 /// @param login renews the certificate of who acts by an access token; empty for everybody else
@@ -44,6 +46,7 @@ public record ClientConfig(
     long memoryBytes,
     long metadataCacheBytes,
     Duration metadataStaleness,
+    long blockCacheBytes,
     Optional<ContentCache> contentCache,
     LeaderHints leaderHints,
     Optional<TokenLogin> login,
@@ -81,6 +84,9 @@ public record ClientConfig(
               + " is neither 0 nor at least "
               + METADATA_CACHE_BYTES_MIN);
     }
+    if (blockCacheBytes < 0) {
+      throw new IllegalArgumentException("blockCacheBytes " + blockCacheBytes + " is negative");
+    }
     if (followerReads && metadataCacheBytes == 0) {
       throw new IllegalArgumentException("followerReads needs metadataCacheBytes");
     }
@@ -97,7 +103,7 @@ public record ClientConfig(
   }
 
   /// The defaults: no site, 30 s a call, 4 ranges at once, 64 MiB (a quarter of a heap below 192
-  /// MiB), nothing kept of metadata, no hints.
+  /// MiB), nothing kept of metadata or contents, no hints.
   public static ClientConfig of(String cluster, List<String> servers, MutualTls tls) {
     return new ClientConfig(
         cluster,
@@ -110,6 +116,7 @@ public record ClientConfig(
         memoryBytesFor(Runtime.getRuntime().maxMemory()),
         0,
         Duration.ZERO,
+        0,
         Optional.empty(),
         LeaderHints.inMemory(),
         Optional.empty(),
@@ -192,6 +199,12 @@ public record ClientConfig(
     return with(it -> it.metadataStaleness = value);
   }
 
+  /// Keeps blocks in memory that are read by position, up to 256 KiB at a place, for programs that
+  /// come back to the same places. Streams and long reads pass it by.
+  public ClientConfig withBlockCacheBytes(long value) {
+    return with(it -> it.blockCacheBytes = value);
+  }
+
   /// Keeps what is read of files on this machine, so that it need not come over the network again.
   public ClientConfig withContentCache(ContentCache value) {
     return with(it -> it.contentCache = Optional.of(value));
@@ -223,6 +236,7 @@ public record ClientConfig(
         it.memoryBytes,
         it.metadataCacheBytes,
         it.metadataStaleness,
+        it.blockCacheBytes,
         it.contentCache,
         it.leaderHints,
         it.login,
@@ -242,6 +256,7 @@ public record ClientConfig(
     private long memoryBytes = memoryBytes();
     private long metadataCacheBytes = metadataCacheBytes();
     private Duration metadataStaleness = metadataStaleness();
+    private long blockCacheBytes = blockCacheBytes();
     private Optional<ContentCache> contentCache = contentCache();
     private LeaderHints leaderHints = leaderHints();
     private Optional<TokenLogin> login = login();

@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.client.data.BlockCache;
+import io.skerry.client.data.BlockMemory;
 import io.skerry.client.data.ContentCalls;
 import io.skerry.client.data.DataContext;
 import io.skerry.client.data.MemoryBudget;
@@ -64,6 +65,7 @@ public final class Skerry implements AutoCloseable {
             new ArrayPool(config.memoryBytes() / 4),
             new ArrayPool(config.memoryBytes() / 8),
             kept,
+            BlockMemory.of(config.blockCacheBytes()),
             config.parallelism(),
             config.callTimeout());
     files = new FileSystem(calls, admin, data);

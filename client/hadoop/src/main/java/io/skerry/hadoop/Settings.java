@@ -41,6 +41,9 @@ final class Settings {
   /// Bytes for answers about names that the service lets a client keep; "64m", 0 for none.
   static final String METADATA_CACHE = "metadata.cache";
 
+  /// Bytes of memory for blocks that are read here and there; "256m", 0 for none.
+  static final String BLOCK_CACHE = "block.cache";
+
   /// Bytes of this machine's disk for what is read of files; "20g".
   static final String CONTENT_CACHE = "content.cache";
 
@@ -153,7 +156,9 @@ final class Settings {
         Path directory = text(CONTENT_DIRECTORY).map(Path::of).orElse(usual);
         config = config.withContentCache(new ContentCache(directory, contents));
       }
+      long blocks = configuration.getLongBytes(key(BLOCK_CACHE), config.blockCacheBytes());
       return config
+          .withBlockCacheBytes(blocks)
           .withCallTimeout(Duration.ofMillis(millis))
           .withMemoryBytes(memory())
           .withMetadataCacheBytes(metadataCache(config));

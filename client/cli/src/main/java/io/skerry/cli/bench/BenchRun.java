@@ -48,7 +48,7 @@ final class BenchRun {
 
   static int run(Shell shell, BenchOptions options, String name, Phases phases) throws IOException {
     RemotePath path = options.path();
-    try (Skerry skerry = new Connections(shell).open(List.of(path))) {
+    try (Skerry skerry = new Connections(shell).openWithoutBlockCache(List.of(path))) {
       String folder = path.child(".bench-" + ProcessHandle.current().pid()).path();
       BenchRun run = new BenchRun(shell, options, skerry.files(), folder);
       skerry.files().makeDirectory(folder, 0755);

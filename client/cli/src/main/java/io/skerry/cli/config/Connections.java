@@ -35,6 +35,11 @@ public final class Connections {
     return connect(config(named(paths)));
   }
 
+  /// The same as a client that keeps no blocks in memory, whatever the profile says.
+  public Skerry openWithoutBlockCache(List<RemotePath> paths) {
+    return connect(config(named(paths)).withBlockCacheBytes(0));
+  }
+
   private Skerry connect(ClientConfig config) {
     try {
       Skerry skerry = Skerry.connect(config);

@@ -20,6 +20,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
   private static final String METADATA_CACHE = "metadataCacheMegabytes";
   private static final String METADATA_STALENESS = "metadataStalenessSeconds";
   private static final String FOLLOWER_READS = "followerReads";
+  private static final String BLOCK_CACHE = "blockCacheMegabytes";
   private static final String CONTENT_CACHE = "contentCacheMegabytes";
   private static final String CONTENT_DIRECTORY = "contentCacheDirectory";
 
@@ -72,6 +73,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
                 METADATA_CACHE,
                 METADATA_STALENESS,
                 FOLLOWER_READS,
+                BLOCK_CACHE,
                 CONTENT_CACHE,
                 CONTENT_DIRECTORY);
     List<String> servers = cluster.texts("servers");
@@ -85,6 +87,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
         cluster.text("identity"),
         identities(yaml, name),
         metadata(cluster),
+        (long) megabytes(cluster, BLOCK_CACHE) << 20,
         content(cluster, hints.resolveSibling(CONTENT_FOLDER)),
         Optional.of(hints));
   }
@@ -104,13 +107,17 @@ public record ClientFile(Path path, Optional<Yaml> content) {
     }
   }
 
-  private static Profile.KeptMetadata metadata(Yaml cluster) {
-    int megabytes = cluster.number(METADATA_CACHE, 0);
-    int seconds = cluster.number(METADATA_STALENESS, 0);
+  private static int megabytes(Yaml cluster, String key) {
+    int megabytes = cluster.number(key, 0);
     if (megabytes < 0) {
-      throw new ConfigurationException(
-          cluster.where() + ": \"" + METADATA_CACHE + "\" must not be negative");
+      throw new ConfigurationException(cluster.where() + ": \"" + key + "\" must not be negative");
     }
+    return megabytes;
+  }
+
+  private static Profile.KeptMetadata metadata(Yaml cluster) {
+    int megabytes = megabytes(cluster, METADATA_CACHE);
+    int seconds = cluster.number(METADATA_STALENESS, 0);
     if (seconds < 0 || seconds > ClientConfig.METADATA_STALENESS_MAX.toSeconds()) {
       throw new ConfigurationException(
           cluster.where()

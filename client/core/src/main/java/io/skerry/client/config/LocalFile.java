@@ -65,6 +65,7 @@ public record LocalFile(Path folder) {
         yaml.text("identity"),
         Profile.identities(yaml.section("identities"), folder),
         Profile.KeptMetadata.NOTHING,
+        0,
         Optional.empty(),
         Optional.of(folder.resolve("hints")));
   }

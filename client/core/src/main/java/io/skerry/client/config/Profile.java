@@ -19,6 +19,7 @@ import java.util.TreeMap;
 /// @param site where the client stands, SITE or SITE/RACK; empty: not said
 /// @param identity the default one
 /// @param metadata how answers about names may be kept
+/// @param blockCacheBytes memory for blocks that are read here and there; 0: none
 /// @param content where what is read of files is kept; empty: nowhere
 /// @param hints file for what may be remembered between commands; empty: nothing is
 public record Profile(
@@ -28,6 +29,7 @@ public record Profile(
     Optional<String> identity,
     Map<String, Identity> identities,
     KeptMetadata metadata,
+    long blockCacheBytes,
     Optional<ContentCache> content,
     Optional<Path> hints) {
   /// What a client may do with answers about names.
@@ -47,7 +49,16 @@ public record Profile(
   /// The same cluster and identities, asked at these servers only: what an earlier command has
   /// learned of others does not count.
   Profile withServers(List<String> some) {
-    return new Profile(name, some, site, identity, identities, metadata, content, Optional.empty());
+    return new Profile(
+        name,
+        some,
+        site,
+        identity,
+        identities,
+        metadata,
+        blockCacheBytes,
+        content,
+        Optional.empty());
   }
 
   /// The identity of this name.
@@ -80,6 +91,7 @@ public record Profile(
             .withIdentityFiles(
                 new IdentityFiles(files.certificate(), files.key(), files.authority()))
             .withLeaderHints(kept)
+            .withBlockCacheBytes(blockCacheBytes)
             .withMetadataCacheBytes(metadata.cacheBytes())
             .withMetadataStaleness(metadata.staleness())
             .withFollowerReads(metadata.followerReads());

@@ -57,6 +57,7 @@ public final class Profiles {
         Optional.empty(),
         file.allIdentities(),
         Profile.KeptMetadata.NOTHING,
+        0,
         Optional.empty(),
         Optional.of(hints(servers.get(0))));
   }

@@ -34,6 +34,7 @@ public final class ContentReader {
   private final FileStatus status;
   private final ReadHold hold;
   private final Deque<ExtentPage> pages = new ArrayDeque<>();
+  private final ReadStreak streak = new ReadStreak();
 
   /// What threads wait for, so that closing ends their waiting.
   private final Set<RangeFetch> awaited = ConcurrentHashMap.newKeySet();
@@ -109,7 +110,7 @@ public final class ContentReader {
       return -1;
     }
     int wanted = (int) Math.min(length, status.size() - position);
-    try (RangeQueue queue = new RangeQueue(this)) {
+    try (RangeQueue queue = new RangeQueue(this, streak)) {
       queue.add(position, ByteBuffer.wrap(bytes, offset, wanted));
       queue.awaitAll();
     }
@@ -125,7 +126,7 @@ public final class ContentReader {
         throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + why);
       }
     }
-    try (RangeQueue queue = new RangeQueue(this)) {
+    try (RangeQueue queue = new RangeQueue(this, streak)) {
       for (ReadRange range : ranges) {
         queue.add(range.position(), range.target());
       }
@@ -182,7 +183,7 @@ public final class ContentReader {
     return FileRange.plan(page(position), position, wanted);
   }
 
-  RangeFetch start(long position, long wanted) throws SkerryException {
+  private RangeFetch start(long position, long wanted) throws SkerryException {
     return RangeFetch.start(plan(position, wanted), context);
   }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 /// @param frames arrays of what is written, sealed
 /// @param ranges arrays of what is read, opened
 /// @param kept what was read before
+/// @param memory what was read here and there
 /// @param parallelism ranges fetched at once for each open file
 /// @param callTimeout how long a file keeps trying when no copy can be reached
 public record DataContext(
@@ -20,11 +21,22 @@ public record DataContext(
     ArrayPool frames,
     ArrayPool ranges,
     Optional<BlockCache> kept,
+    Optional<BlockMemory> memory,
     int parallelism,
     Duration callTimeout) {
   /// The same with calls that are made for somebody else.
   public DataContext with(ContentCalls other) {
     return new DataContext(
-        other, open, prepared, nodes, budget, frames, ranges, kept, parallelism, callTimeout);
+        other,
+        open,
+        prepared,
+        nodes,
+        budget,
+        frames,
+        ranges,
+        kept,
+        memory,
+        parallelism,
+        callTimeout);
   }
 }

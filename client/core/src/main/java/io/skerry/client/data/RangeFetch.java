@@ -25,7 +25,9 @@ final class RangeFetch {
   /// For what storage nodes send; empty if there is none, or they are not asked.
   private final Optional<BlockCache> cache;
 
-  /// From there.
+  private final Optional<BlockMemory> memory;
+
+  /// From one of them.
   private final List<BlockRun> kept;
 
   private final List<String> failures = new ArrayList<>();
@@ -35,14 +37,19 @@ final class RangeFetch {
   /// Where the reader wants the bytes, if he has said so.
   private Optional<PlainRange> target = Optional.empty();
 
-  private RangeFetch(FileRange range, DataContext context) {
+  private RangeFetch(FileRange range, DataContext context, Optional<BlockMemory> memory) {
     this.range = range;
     this.nodes = context.nodes();
     this.arrays = context.ranges();
     boolean stored = range.extent().isPresent() && range.run().placed().inline().isEmpty();
     this.cache = stored ? context.kept() : Optional.empty();
+    this.memory = stored ? memory : Optional.empty();
     this.request = range.extent().isPresent() ? range.request() : NOBODY;
-    this.kept = cache.map(it -> it.read(place(), request.firstBlock())).orElse(List.of());
+    this.kept =
+        this.memory
+            .flatMap(it -> it.read(range, request.firstBlock()))
+            .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
+            .orElse(List.of());
     this.race = ReadRace.start(kept.isEmpty() ? request : NOBODY, nodes);
   }
 
@@ -54,7 +61,12 @@ final class RangeFetch {
 
   /// Sends the request; nothing waits here.
   static RangeFetch start(FileRange range, DataContext context) {
-    return new RangeFetch(range, context);
+    return start(range, context, Optional.empty());
+  }
+
+  /// The same for blocks that may be in memory, and are kept there.
+  static RangeFetch start(FileRange range, DataContext context, Optional<BlockMemory> memory) {
+    return new RangeFetch(range, context, memory);
   }
 
   /// Spares a copy where the range is made of whole blocks. Whatever comes of it, the bytes that
@@ -83,7 +95,7 @@ final class RangeFetch {
       if (plain.isPresent()) {
         return plain;
       }
-      cache.orElseThrow().forget(range.run().placed().chunk());
+      cache.ifPresent(it -> it.forget(range.run().placed().chunk()));
       askNodes();
     }
     return range.run().placed().coded().isPresent() ? ofFragments() : ofMembers();
@@ -210,6 +222,7 @@ final class RangeFetch {
     }
     if (!frames.equals(kept)) {
       cache.ifPresent(it -> it.keep(place(), sealed));
+      memory.ifPresent(it -> it.keep(range, sealed));
     }
     return Optional.of(plain);
   }

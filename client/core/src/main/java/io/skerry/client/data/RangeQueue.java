@@ -4,30 +4,36 @@ import io.skerry.client.SkerryException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /// The ranges of one read that names its positions: as many are under way as the client's
 /// parallelism allows, and they are opened in order. For one thread.
 final class RangeQueue implements AutoCloseable {
   private final ContentReader reader;
+  private final ReadStreak streak;
   private final Deque<Wanted> underWay = new ArrayDeque<>();
 
   private record Wanted(RangeFetch fetch, ByteBuffer target) {}
 
-  RangeQueue(ContentReader reader) {
+  RangeQueue(ContentReader reader, ReadStreak streak) {
     this.reader = reader;
+    this.streak = streak;
   }
 
   /// Asks for bytes that lie within the file, and waits for earlier ones to make room.
   ///
   /// @param target on the heap; its position stays
   void add(long position, ByteBuffer target) throws SkerryException {
+    Optional<BlockMemory> memory =
+        reader.context().memory().filter(any -> streak.scattered(position, target.remaining()));
     int planned = 0;
     while (planned < target.remaining()) {
       if (underWay.size() >= reader.context().parallelism()) {
         awaitFirst();
       }
-      RangeFetch fetch = reader.start(position + planned, target.remaining() - planned);
-      int length = fetch.range().length();
+      FileRange range = reader.plan(position + planned, target.remaining() - planned);
+      RangeFetch fetch = RangeFetch.start(range, reader.context(), memory);
+      int length = range.length();
       underWay.add(new Wanted(fetch, target.slice(target.position() + planned, length)));
       planned += length;
     }

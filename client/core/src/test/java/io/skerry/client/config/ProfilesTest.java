@@ -67,6 +67,14 @@ class ProfilesTest {
   }
 
   @Test
+  void aProfileSaysHowMuchMemoryBlocksMayTake() throws IOException {
+    Path file = directory.resolve("config.yaml");
+    Files.writeString(file, "clusters: {far: {servers: [\"h:3\"], blockCacheMegabytes: 4096}}");
+    assertEquals(4L << 30, configured(file).blockCacheBytes());
+    assertEquals(0, named("here").blockCacheBytes());
+  }
+
+  @Test
   void aProfileSaysHowOldAnswersMayBe() throws IOException {
     Path file = directory.resolve("config.yaml");
     String old =
