@@ -4,6 +4,7 @@ import io.skerry.client.data.ContentEditor;
 import io.skerry.client.data.ContentReader;
 import io.skerry.client.data.ContentWriter;
 import io.skerry.client.data.DataContext;
+import io.skerry.client.data.FileBatch;
 import io.skerry.client.metadata.AdminCalls;
 import io.skerry.client.metadata.AttributeCalls;
 import io.skerry.client.metadata.CloneCalls;
@@ -185,6 +186,12 @@ public final class FileSystem {
   /// that is overwritten stays until then and is replaced all at once.
   public FileWriter create(String path, CreateOptions options) throws SkerryException {
     return new FileWriter(ContentWriter.open(data, changeable(path), options));
+  }
+
+  /// Makes many new files side by side, in directories that are there, and returns when each is
+  /// durable or has failed: their outcomes in the same order. Interrupted, it begins no more.
+  public List<CreateOutcome> createAll(List<SmallFile> files) {
+    return FileBatch.create(data, List.copyOf(files));
   }
 
   /// Opens a file for reading and writing at any position.

@@ -1,5 +1,6 @@
 package io.skerry.client;
 
+import io.skerry.client.data.BatchWriters;
 import io.skerry.client.data.BlockCache;
 import io.skerry.client.data.BlockMemory;
 import io.skerry.client.data.ContentCalls;
@@ -60,6 +61,7 @@ public final class Skerry implements AutoCloseable {
             content,
             openFiles,
             new PreparedFiles(content),
+            new BatchWriters(config.memoryBytes()),
             nodes,
             new MemoryBudget(config.memoryBytes()),
             new ArrayPool(config.memoryBytes() / 4),

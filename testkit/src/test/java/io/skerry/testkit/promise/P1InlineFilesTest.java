@@ -3,14 +3,21 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.ClusterDescription.MetadataGroup;
+import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.client.SmallFile;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Small files need a majority of the metadata servers and nothing else: they are written and read
@@ -22,6 +29,7 @@ class P1InlineFilesTest {
   private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");
   private static final List<String> METADATA = List.of("m1", "m2", "m3");
   private static final int FILES = 30;
+  private static final int BATCH = 300;
 
   @Test
   void smallFilesOutliveEverythingButAMajorityOfTheMetadataServers(LocalCluster cluster)
@@ -31,8 +39,15 @@ class P1InlineFilesTest {
       write(alice, 0, 10);
       awaitDown(cluster);
       write(alice, 10, 20);
+      aBatchTakesFewEntries(cluster, alice);
       String leader = cluster.awaitLeader(1);
+      var batch = CompletableFuture.runAsync(() -> createAll(alice, "/demo/during"));
+      await()
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(1))
+          .until(() -> alice.files().exists("/demo/during0"));
       cluster.kill(leader);
+      batch.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       write(alice, 20, FILES);
       cluster.restart(leader);
       whatIsOpenStays(alice);
@@ -44,7 +59,35 @@ class P1InlineFilesTest {
       for (int i = 0; i < FILES; i++) {
         assertArrayEquals(content(i), Contents.read(alice.files(), "/demo/f" + i), "f" + i);
       }
+      for (int i = 0; i < BATCH; i++) {
+        assertArrayEquals(content(i), Contents.read(alice.files(), "/demo/during" + i));
+      }
     }
+  }
+
+  /// One that was applied twice would find its name taken (P8).
+  private static void createAll(Skerry alice, String prefix) {
+    List<SmallFile> files =
+        IntStream.range(0, BATCH).mapToObj(i -> SmallFile.of(prefix + i, content(i))).toList();
+    for (CreateOutcome outcome : alice.files().createAll(files)) {
+      assertTrue(outcome instanceof CreateOutcome.Created, outcome::toString);
+    }
+  }
+
+  private static void aBatchTakesFewEntries(LocalCluster cluster, Skerry alice) throws Exception {
+    try (Skerry admin = cluster.connect("admin")) {
+      long before = entries(admin);
+      createAll(alice, "/demo/before");
+      long taken = entries(admin) - before;
+      assertTrue(taken < BATCH / 2, taken + " entries of the log");
+    }
+  }
+
+  private static long entries(Skerry admin) throws SkerryException {
+    return admin.cluster().describe().groups().stream()
+        .filter(group -> group.group() == 1)
+        .mapToLong(MetadataGroup::appliedIndex)
+        .sum();
   }
 
   private static byte[] content(int i) {

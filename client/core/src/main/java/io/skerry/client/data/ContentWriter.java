@@ -60,9 +60,14 @@ public final class ContentWriter {
         options.existing() == CreateOptions.Existing.REFUSED_AT_COMMIT
             ? context.prepared().take(path, context.nodes().suspects())
             : context.calls().openForWrite(path, options);
+    return of(context, path, options, handle).onWhatWasSeen();
+  }
+
+  static ContentWriter of(
+      DataContext context, RemotePath path, CreateOptions options, WriteHandle handle) {
     WriteHandle used = options.allReceipts() ? handle.waitingForAll() : handle;
     boolean updates = options.existing() == CreateOptions.Existing.UPDATED;
-    return new ContentWriter(context, path, used, options, updates).onWhatWasSeen();
+    return new ContentWriter(context, path, used, options, updates);
   }
 
   private ContentWriter onWhatWasSeen() throws SkerryException {
