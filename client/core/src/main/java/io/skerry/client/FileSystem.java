@@ -319,6 +319,11 @@ public final class FileSystem {
     return names.truncate(changeable(path), size);
   }
 
+  /// Extends a file by zeros if it is shorter. Older servers answer INVALID_ARGUMENT.
+  public FileStatus extend(String path, long size) throws SkerryException {
+    return names.extend(changeable(path), size);
+  }
+
   /// Makes a stretch of a file read as zeros and gives its space back; the size stays.
   public FileStatus punchHole(String path, long offset, long length) throws SkerryException {
     return names.punch(changeable(path), offset, length);

@@ -321,7 +321,8 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 ask.target(),
                 Translation.size(request.getOffset()),
                 Translation.size(request.getLength()),
-                request.getId().getSession()));
+                request.getId().getSession(),
+                request.getExtend()));
   }
 
   @Override

@@ -24,9 +24,14 @@ final class ModelRanges {
   }
 
   void punch(PunchHole c) {
-    ModelRules.check(c.length() > 0, INVALID_ARGUMENT);
+    ModelRules.check(c.length() > 0 || c.extend(), INVALID_ARGUMENT);
     ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
-    ModelRules.check(ModelRules.may(c.caller(), node, 2), PERMISSION_DENIED);
+    mayWrite(c.caller(), c.target(), c.session(), node);
+    if (c.extend() && c.offset() + c.length() > node.bytes.length) {
+      node.bytes = Arrays.copyOf(node.bytes, (int) (c.offset() + c.length()));
+    } else if (c.length() == 0) {
+      return;
+    }
     for (long i = c.offset(); i < Math.min(c.offset() + c.length(), node.bytes.length); i++) {
       node.bytes[(int) i] = 0;
     }

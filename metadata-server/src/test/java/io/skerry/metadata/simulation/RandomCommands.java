@@ -159,8 +159,11 @@ final class RandomCommands {
               pick(List.of(0, 022)),
               chance(2),
               scene::key);
-      case 0 ->
-          new PunchHole(now, caller, at.followed(file), random.nextInt(500), random.nextInt(300));
+      case 0 -> {
+        int length = chance(4) ? 0 : random.nextInt(300);
+        yield new PunchHole(
+            now, caller, at.followed(file), random.nextInt(500), length, session, chance(2));
+      }
       case 1, 2 -> new MakeLink(now, caller, file, at.freeSpot());
       case 3 -> new Concatenate(now, caller, at.followed(file), List.of(at.unshared()));
       case 4, 5 -> cloneRange(now, caller, session);

@@ -272,21 +272,55 @@ class MountPosixTest extends MountScene {
   }
 
   @Test
+  void allocatingChecksTheRoomAndExtendsByAHole() throws Exception {
+    files().makeDirectory(remote + "/limited", 0755);
+    try (Skerry admin = cluster.orElseThrow().connect("admin")) {
+      admin.files().quotas().set(remote + "/limited", 1_000, 10);
+    }
+    Files.write(folder("one").resolve("file"), bytes(100));
+    String script =
+        """
+        def allocate(f, mode, at, length):
+          print(call('fallocate', f, mode, long(at), long(length)), os.fstat(f).st_size, end=', ')
+        f = os.open('file', os.O_RDWR)
+        allocate(f, 0, 0, 5000)
+        allocate(f, 0, 0, 10)
+        allocate(f, 1, 0, 9000)
+        allocate(f, 0, 0, 1 << 59)
+        allocate(os.open('limited/file', os.O_CREAT | os.O_WRONLY), 1, 0, 1001)
+        print(os.lseek(f, 0, os.SEEK_HOLE))
+        """;
+    assertEquals(
+        "ok 5000, ok 5000, ok 5000, ENOSPC 5000, EDQUOT 0, 100", python(folder("one"), script));
+    assertArrayEquals(Arrays.copyOf(bytes(100), 5_000), stored("file"));
+  }
+
+  @Test
+  void aStretchIsZeroedAlsoBeyondTheEnd() throws Exception {
+    Files.write(folder("one").resolve("file"), bytes(100));
+    String script =
+        """
+        f = os.open('file', os.O_RDWR)
+        def zero(mode, at, length): return call('fallocate', f, mode, long(at), long(length))
+        print(zero(16, 90, 110), zero(17, 80, 500))
+        """;
+    assertEquals("ok ok", python(folder("one"), script));
+    assertArrayEquals(Arrays.copyOf(Arrays.copyOf(bytes(100), 80), 200), stored("file"));
+  }
+
+  @Test
   void whatIsNotSupportedIsRefusedAndLoggedOnce() throws Exception {
     MountProcess mount = mount("one");
     String script =
         """
         f = os.open('file', os.O_CREAT | os.O_RDWR)
         for _ in range(3):
-          reserve = call('fallocate', f, 0, long(0), long(5000))
           label = call('fsetxattr', f, b'other.label', b'x', long(1), 0)
           whiteout = call('renameat2', -100, b'file', -100, b'moved', 4)
-        print(*[each.replace('ENOTSUP', 'EOPNOTSUPP') for each in (reserve, label, whiteout)])
-        os.posix_fallocate(f, 0, 5000)
+        print(*[each.replace('ENOTSUP', 'EOPNOTSUPP') for each in (label, whiteout)])
         """;
-    assertEquals("EOPNOTSUPP EOPNOTSUPP EINVAL", python(mount.folder(), script));
-    assertArrayEquals(new byte[5_000], stored("file"), "the C library writes zeros instead");
-    for (String operation : List.of("Allocate", "SetExtendedAttribute", "Rename")) {
+    assertEquals("EOPNOTSUPP EINVAL", python(mount.folder(), script));
+    for (String operation : List.of("SetExtendedAttribute", "Rename")) {
       long lines = mount.log().lines().filter(line -> line.contains(operation + ": ")).count();
       assertEquals(1, lines, mount.log());
     }

@@ -244,21 +244,24 @@ public final class NamespaceCalls {
   }
 
   public FileStatus punch(RemotePath path, long offset, long length) throws SkerryException {
-    return ManyExtents.punch(offset, length, (from, part) -> hole(path, from, part));
+    return ManyExtents.punch(
+        offset,
+        length,
+        (from, part) -> hole(path, PunchHoleRequest.newBuilder().setOffset(from).setLength(part)));
   }
 
-  private FileStatus hole(RemotePath path, long offset, long length) throws SkerryException {
+  public FileStatus extend(RemotePath path, long size) throws SkerryException {
+    return hole(path, PunchHoleRequest.newBuilder().setOffset(size).setExtend(true));
+  }
+
+  private FileStatus hole(RemotePath path, PunchHoleRequest.Builder request)
+      throws SkerryException {
+    PunchHoleRequest template = request.setFile(path.reference(Links.FOLLOW)).build();
     StatReply reply =
         calls.mutate(
             path,
             NamespaceServiceGrpc.getPunchHoleMethod(),
-            id ->
-                PunchHoleRequest.newBuilder()
-                    .setId(id)
-                    .setFile(path.reference(Links.FOLLOW))
-                    .setOffset(offset)
-                    .setLength(length)
-                    .build());
+            id -> template.toBuilder().setId(id).build());
     return StatusTranslation.status(path, reply.getAttributes());
   }
 

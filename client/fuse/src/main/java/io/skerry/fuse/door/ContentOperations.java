@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Open files. Closing commits and tells how that went; so does fsync.
 final class ContentOperations {
   private static final int READ_BYTES_MAX = 1 << 20;
-  private static final int KEEP_SIZE = 1;
-  private static final int PUNCH_HOLE = 2;
 
   private final OpenedFiles opened;
   private final LockOperations locks = new LockOperations();
@@ -231,16 +229,9 @@ final class ContentOperations {
     }
   }
 
-  /// Holes are made; room is not reserved, as nodes have none to set aside. Nor is a file merely
-  /// extended: setting its size would cut off what another client has added meanwhile.
   void allocate(Operation.Allocate allocate) throws SkerryException, FuseFailure {
-    Handle handle = handle(allocate.handle());
-    if (allocate.mode() != (KEEP_SIZE | PUNCH_HOLE)) {
-      throw new FuseFailure(
-          Errno.EOPNOTSUPP, "mode " + allocate.mode() + " of fallocate: no room is reserved");
-    }
-    handle
-        .file()
-        .change((files, path) -> files.punchHole(path, allocate.offset(), allocate.length()));
+    OpenedFile file = handle(allocate.handle()).file();
+    locks.require(file);
+    Allocation.make(file, allocate);
   }
 }
