@@ -18,6 +18,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
     <shade.skip>false</shade.skip>
     <shade.prefix>io.skerry.hadoop.shaded</shade.prefix>
   </properties>
@@ -196,10 +197,10 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- On the Java that Maven runs on, 17 or newer: the servers, which need 25, are processes of their own. -->
+        <!-- On Maven's Java unless another is named; .ci/run names 17. The servers, which need 25, are processes of their own. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <jvm>${java.home}/bin/java</jvm>
+          <jvm>${hadoop.test.java}</jvm>
           <argLine>-Xmx512m</argLine>
           <systemPropertyVariables>
             <skerry.test.shaded>${project.build.directory}/${project.build.finalName}-shaded.jar</skerry.test.shaded>
