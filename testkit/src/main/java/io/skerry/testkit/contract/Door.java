@@ -2,8 +2,8 @@ package io.skerry.testkit.contract;
 
 import java.util.List;
 
-/// A way to the files of one directory. Paths are relative to it, "a/b". Every failure is a {@link
-/// DoorException}.
+/// A way to the files of one directory. Paths are relative to it, "a/b", unless they begin with a
+/// slash. Every failure is a {@link DoorException}.
 public interface Door {
   OpenFile open(String path, Mode mode) throws DoorException;
 
@@ -18,12 +18,17 @@ public interface Door {
   /// @param replace whether something that has the new name gives way
   void rename(String source, String target, boolean replace) throws DoorException;
 
+  /// Renames in one step or not at all, also where the door would otherwise copy; replaces.
+  void renameAtOnce(String source, String target) throws DoorException;
+
   /// Copies a file with its permission bits.
   void copy(String source, String target, boolean replace) throws DoorException;
 
   LinkDoor links();
 
   AttributeDoor attributes();
+
+  AclDoor acls();
 
   /// How a file is opened.
   enum Mode {

@@ -32,6 +32,7 @@ public final class DoorException extends IOException {
     INVALID,
     NO_DATA,
     OVER_QUOTA,
+    OTHER_NAMESPACE,
     /// Nothing that the contract knows.
     OTHER
   }

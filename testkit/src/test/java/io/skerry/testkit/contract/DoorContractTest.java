@@ -80,6 +80,11 @@ class DoorContractTest {
     protected void limit(String directory, long bytes, long inodes) throws Exception {
       admin.files().quotas().set("/demo/doors/library/" + directory, bytes, inodes);
     }
+
+    @Override
+    protected String elsewhere() {
+      return "/doors";
+    }
   }
 
   /// The provider of `java.nio.file`.
@@ -98,6 +103,11 @@ class DoorContractTest {
     @Override
     protected void limit(String directory, long bytes, long inodes) throws Exception {
       admin.files().quotas().set("/demo/doors/nio/" + directory, bytes, inodes);
+    }
+
+    @Override
+    protected String elsewhere() {
+      return "/doors";
     }
   }
 

@@ -1,25 +1,35 @@
 package io.skerry.testkit.contract;
 
+import io.skerry.client.AccessLists;
+import io.skerry.client.AclEntry;
+import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes.Existing;
 import io.skerry.client.FileEditor;
+import io.skerry.client.FileLock;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
+import io.skerry.client.LockSpec;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.contract.DoorException.Trouble;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// The client library as a door.
-record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, AttributeDoor {
+record LibraryDoor(FileSystem files, String root)
+    implements Door, LinkDoor, AttributeDoor, AclDoor {
   private String at(String path) {
-    return root + '/' + path;
+    return path.startsWith("/") ? path : root + '/' + path;
   }
 
   private interface Call<T> {
@@ -63,6 +73,7 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
       case INVALID_ARGUMENT -> Trouble.INVALID;
       case NO_DATA -> Trouble.NO_DATA;
       case QUOTA_EXCEEDED -> Trouble.OVER_QUOTA;
+      case CROSS_NAMESPACE -> Trouble.OTHER_NAMESPACE;
       default -> Trouble.OTHER;
     };
   }
@@ -111,6 +122,16 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
     public void sync() {}
 
     @Override
+    public Optional<Lock> tryLock(long position, long length, boolean shared) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Lock lock() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void close() {
       reader.close();
     }
@@ -142,6 +163,32 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
     @Override
     public void sync() throws DoorException {
       doing(editor::sync);
+    }
+
+    @Override
+    public Optional<Lock> tryLock(long position, long length, boolean shared) throws DoorException {
+      LockSpec wanted =
+          shared ? LockSpec.shared(position, length) : LockSpec.exclusive(position, length);
+      return call(() -> editor.tryLock(wanted)).map(Editing::granted);
+    }
+
+    @Override
+    public Lock lock() throws DoorException {
+      try {
+        return granted(
+            editor
+                .lock(LockSpec.exclusive(0, Long.MAX_VALUE), Duration.ofMinutes(1))
+                .orElseThrow());
+      } catch (SkerryException e) {
+        throw new DoorException(trouble(e.errorCode()), e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new DoorException(Trouble.OTHER, e);
+      }
+    }
+
+    private static Lock granted(FileLock lock) {
+      return () -> doing(lock::close);
     }
 
     @Override
@@ -179,6 +226,11 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
   }
 
   @Override
+  public void renameAtOnce(String source, String target) throws DoorException {
+    rename(source, target, /* replace= */ true);
+  }
+
+  @Override
   public void copy(String source, String target, boolean replace) throws DoorException {
     FileStatus original = call(() -> files.stat(at(source), Links.FOLLOW));
     if (replace) {
@@ -194,6 +246,11 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
 
   @Override
   public AttributeDoor attributes() {
+    return this;
+  }
+
+  @Override
+  public AclDoor acls() {
     return this;
   }
 
@@ -269,5 +326,36 @@ record LibraryDoor(FileSystem files, String root) implements Door, LinkDoor, Att
   @Override
   public void remove(String path, String name) throws DoorException {
     doing(() -> files.attributes().remove(at(path), "user." + name));
+  }
+
+  @Override
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+    List<AclEntry> list = entries(rights);
+    if (scope == Scope.ACCESS) {
+      doing(() -> files.attributes().setAcl(at(path), list));
+    } else {
+      doing(() -> files.attributes().setDefaultAcl(at(path), list));
+    }
+  }
+
+  private static List<AclEntry> entries(Map<String, Integer> rights) {
+    List<AclEntry> list = new ArrayList<>();
+    list.add(new AclEntry(Tag.OWNER, "", 7));
+    rights.forEach((user, his) -> list.add(new AclEntry(Tag.USER, user, his)));
+    list.add(new AclEntry(Tag.OWNING_GROUP, "", 0));
+    rights.values().stream()
+        .reduce((one, other) -> one | other)
+        .ifPresent(mask -> list.add(new AclEntry(Tag.MASK, "", mask)));
+    list.add(new AclEntry(Tag.OTHER, "", 0));
+    return list;
+  }
+
+  @Override
+  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
+    AccessLists lists = call(() -> files.attributes().acl(at(path)));
+    List<AclEntry> list = scope == Scope.ACCESS ? lists.access() : lists.defaults();
+    return list.stream()
+        .filter(entry -> entry.tag() == Tag.USER)
+        .collect(Collectors.toMap(AclEntry::name, AclEntry::rights));
   }
 }

@@ -1,11 +1,13 @@
 package io.skerry.testkit.contract;
 
+import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.mount.MountProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,13 +16,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract through two mounts, of alice and of bob, by the JDK's own provider.
+/// The contract through mounts of alice and of bob, by the JDK's own provider.
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MountContractTest {
   private Optional<Skerry> admin = Optional.empty();
   private Optional<MountProcess> alice = Optional.empty();
   private Optional<MountProcess> bob = Optional.empty();
+  private Optional<MountProcess> other = Optional.empty();
+  private Map<String, Integer> numbers = Map.of();
 
   @BeforeAll
   void mount(LocalCluster cluster, @TempDir Path directory) throws Exception {
@@ -29,24 +33,26 @@ class MountContractTest {
       skerry.files().makeDirectory("/demo/mounted", 0755);
     }
     admin = Optional.of(cluster.connect("admin"));
-    alice = Optional.of(mount(cluster, "alice", directory));
-    bob = Optional.of(mount(cluster, "bob", directory));
+    admin.get().cluster().createNamespace(NamespaceSpec.of("mounted").withOwner("alice"));
+    try (Skerry skerry = cluster.connect("bob")) {
+      numbers = Map.of("bob", skerry.cluster().whoAmI().uid());
+    }
+    alice = Optional.of(mount(cluster, "alice", "/demo/mounted", directory.resolve("alice")));
+    bob = Optional.of(mount(cluster, "bob", "/demo/mounted", directory.resolve("bob")));
+    other = Optional.of(mount(cluster, "alice", "/mounted", directory.resolve("other")));
   }
 
-  private static MountProcess mount(LocalCluster cluster, String user, Path directory)
+  private static MountProcess mount(LocalCluster cluster, String user, String path, Path directory)
       throws Exception {
     return MountProcess.start(
-        cluster,
-        user,
-        "/demo/mounted",
-        directory.resolve("of-" + user),
-        directory.resolve("home-" + user));
+        cluster, user, path, directory.resolve("folder"), directory.resolve("home"));
   }
 
   @AfterAll
   void unmount() {
     alice.ifPresent(MountProcess::close);
     bob.ifPresent(MountProcess::close);
+    other.ifPresent(MountProcess::close);
     admin.ifPresent(Skerry::close);
   }
 
@@ -56,12 +62,21 @@ class MountContractTest {
     @Override
     protected Door make(String name) throws Exception {
       Path made = alice.orElseThrow().folder().resolve(name);
-      return new PathDoor(Files.createDirectory(made));
+      return at(Files.createDirectory(made));
     }
 
     @Override
     protected Door stranger(String name) {
-      return new PathDoor(bob.orElseThrow().folder().resolve(name));
+      return at(bob.orElseThrow().folder().resolve(name));
+    }
+
+    private Door at(Path directory) {
+      return new PathDoor(directory, new KernelAcls(directory, numbers));
+    }
+
+    @Override
+    protected String elsewhere() {
+      return other.orElseThrow().folder().toString();
     }
 
     @Override

@@ -99,21 +99,6 @@ abstract class NioChannels {
   }
 
   @Test
-  void whoGetsALockFindsTheEndThatOthersHaveLeft() throws Exception {
-    Path file = file("journal", 0);
-    try (FileChannel one = FileChannel.open(file, StandardOpenOption.WRITE);
-        FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      for (byte record = 0; record < 4; record++) {
-        FileChannel channel = record % 2 == 0 ? one : other;
-        try (var _ = channel.lock()) {
-          channel.write(ByteBuffer.wrap(new byte[] {record}), channel.size());
-        }
-      }
-    }
-    assertArrayEquals(new byte[] {0, 1, 2, 3}, Files.readAllBytes(file));
-  }
-
-  @Test
   void aFileThatIsMovedOntoItselfByAnotherAddressStays() throws Exception {
     Path file = file("itself", 10);
     URI address = URI.create("skerry://another-address/");

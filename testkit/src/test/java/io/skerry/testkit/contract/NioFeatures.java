@@ -16,7 +16,6 @@ import java.net.URI;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.ClosedFileSystemException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
@@ -227,9 +226,6 @@ abstract class NioFeatures extends NioChannels {
     FileTime time = FileTime.from(Instant.parse("2001-02-03T04:05:06Z"));
     Files.setLastModifiedTime(file, time);
     Path target = otherNamespace().resolve("far");
-    assertThrows(
-        AtomicMoveNotSupportedException.class,
-        () -> Files.move(file, target, StandardCopyOption.ATOMIC_MOVE));
     Files.move(file, target);
     assertFalse(Files.exists(file));
     assertArrayEquals(bytes(100_000), Files.readAllBytes(target));
@@ -237,9 +233,6 @@ abstract class NioFeatures extends NioChannels {
     assertArrayEquals(new byte[] {1}, (byte[]) Files.getAttribute(target, "user:tag"));
     Files.copy(target, file, StandardCopyOption.COPY_ATTRIBUTES);
     assertEquals(time, Files.getLastModifiedTime(file));
-    Path near = root().resolve("near");
-    Files.move(file, near, StandardCopyOption.ATOMIC_MOVE);
-    assertEquals(100_000, Files.size(near));
   }
 
   @Test

@@ -4,7 +4,9 @@ import io.skerry.testkit.contract.DoorException.Trouble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
@@ -29,36 +31,36 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /// Any provider of `java.nio.file` as a door.
-record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
+///
+/// @param acls of the same directory; not every provider has a view of them
+record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoor {
   private static final CopyOption[] REPLACING = {StandardCopyOption.REPLACE_EXISTING};
   private static final CopyOption[] PLAIN = {};
 
   /// What failures say that have no class of their own.
   private static final Map<String, Trouble> WORDS =
-      Map.of(
-          "Not a directory",
-          Trouble.NOT_A_DIRECTORY,
-          "Is a directory",
-          Trouble.IS_A_DIRECTORY,
-          "symbolic links",
-          Trouble.LINK_LOOP,
-          "File name too long",
-          Trouble.NAME_TOO_LONG,
-          "Invalid argument",
-          Trouble.INVALID,
-          "Operation not permitted",
-          Trouble.NOT_PERMITTED,
-          "Permission denied",
-          Trouble.DENIED,
-          "No data available",
-          Trouble.NO_DATA,
-          "Disk quota exceeded",
-          Trouble.OVER_QUOTA,
-          " may hold ",
-          Trouble.OVER_QUOTA);
+      Map.ofEntries(
+          Map.entry("Not a directory", Trouble.NOT_A_DIRECTORY),
+          Map.entry("Is a directory", Trouble.IS_A_DIRECTORY),
+          Map.entry("symbolic links", Trouble.LINK_LOOP),
+          Map.entry("File name too long", Trouble.NAME_TOO_LONG),
+          Map.entry("Invalid argument", Trouble.INVALID),
+          Map.entry("Operation not permitted", Trouble.NOT_PERMITTED),
+          Map.entry("Permission denied", Trouble.DENIED),
+          Map.entry("No data available", Trouble.NO_DATA),
+          Map.entry("Disk quota exceeded", Trouble.OVER_QUOTA),
+          Map.entry(" may hold ", Trouble.OVER_QUOTA),
+          Map.entry("No such file", Trouble.MISSING),
+          Map.entry("cross-device", Trouble.OTHER_NAMESPACE),
+          Map.entry(" are apart", Trouble.OTHER_NAMESPACE));
+
+  PathDoor(Path root) {
+    this(root, new ViewAcls(root));
+  }
 
   private Path at(String path) throws DoorException {
     try {
@@ -68,11 +70,11 @@ record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
     }
   }
 
-  private interface Call<T> {
+  interface Call<T> {
     T run() throws IOException;
   }
 
-  private static <T> T call(Call<T> call) throws DoorException {
+  static <T> T call(Call<T> call) throws DoorException {
     try {
       return call.run();
     } catch (DoorException e) {
@@ -82,11 +84,11 @@ record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
     }
   }
 
-  private interface Action {
+  interface Action {
     void run() throws IOException;
   }
 
-  private static void doing(Action action) throws DoorException {
+  static void doing(Action action) throws DoorException {
     boolean _ =
         call(
             () -> {
@@ -103,6 +105,7 @@ record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
       case NotDirectoryException e -> Trouble.NOT_A_DIRECTORY;
       case AccessDeniedException e -> Trouble.DENIED;
       case NotLinkException e -> Trouble.NOT_A_LINK;
+      case AtomicMoveNotSupportedException e -> Trouble.OTHER_NAMESPACE;
       default -> {
         String message = String.valueOf(failure.getMessage());
         yield WORDS.entrySet().stream()
@@ -176,6 +179,21 @@ record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
     }
 
     @Override
+    public Optional<Lock> tryLock(long position, long length, boolean shared) throws DoorException {
+      return call(() -> Optional.ofNullable(channel.tryLock(position, length, shared)))
+          .map(Channel::granted);
+    }
+
+    @Override
+    public Lock lock() throws DoorException {
+      return granted(call(channel::lock));
+    }
+
+    private static Lock granted(FileLock lock) {
+      return () -> doing(lock::release);
+    }
+
+    @Override
     public void close() throws DoorException {
       doing(channel::close);
     }
@@ -206,6 +224,11 @@ record PathDoor(Path root) implements Door, LinkDoor, AttributeDoor {
   @Override
   public void rename(String source, String target, boolean replace) throws DoorException {
     doing(() -> Files.move(at(source), at(target), replace ? REPLACING : PLAIN));
+  }
+
+  @Override
+  public void renameAtOnce(String source, String target) throws DoorException {
+    doing(() -> Files.move(at(source), at(target), StandardCopyOption.ATOMIC_MOVE));
   }
 
   @Override

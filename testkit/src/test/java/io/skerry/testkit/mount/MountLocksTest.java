@@ -3,7 +3,6 @@ package io.skerry.testkit.mount;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -69,48 +67,6 @@ final class MountLocksTest extends MountScene {
     }
     // The kernel tells a mount that a file is closed without waiting for the answer.
     await().atMost(PATIENCE).until(() -> !taken(one));
-  }
-
-  @Test
-  void rangesAreLockedAcrossMountsAndShowWhatWasWritten() throws Exception {
-    Path one = folder("one").resolve("f");
-    Path other = folder("other").resolve("f");
-    Files.write(one, new byte[100]);
-    try (FileChannel a = FileChannel.open(one, READ, WRITE);
-        FileChannel b = FileChannel.open(other, READ, WRITE)) {
-      assertArrayEquals(new byte[100], read(b, 0, 100));
-      FileLock first = a.lock(0, 10, false);
-      assertNull(b.tryLock(5, 10, true));
-      FileLock beside = b.tryLock(10, 10, false);
-      assertNotNull(beside);
-      CompletableFuture<FileLock> waiting =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  return b.lock(0, 10, false);
-                } catch (IOException e) {
-                  throw new java.io.UncheckedIOException(e);
-                }
-              });
-      a.write(ByteBuffer.wrap(new byte[] {7}), 3);
-      first.release();
-      FileLock second = waiting.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      assertEquals(7, read(b, 3, 1)[0]);
-      assertNull(a.tryLock(9, 1, true));
-      second.release();
-      beside.release();
-      FileLock shared = a.tryLock(0, Long.MAX_VALUE, true);
-      assertNotNull(shared);
-      shared.release();
-    }
-    try (FileChannel b = FileChannel.open(other, READ, WRITE)) {
-      try (FileChannel a = FileChannel.open(one, READ, WRITE)) {
-        assertNotNull(a.tryLock());
-        assertNull(b.tryLock());
-      } // which ends its locks
-      FileLock after = b.lock();
-      after.release();
-    }
   }
 
   @Test

@@ -80,13 +80,12 @@ final class LocksTest {
   }
 
   @Test
-  void locksOfTwoClientsExcludeEachOtherByKindAndRange() throws Exception {
+  void aLockHasAKindANumberAndAHolder() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/exclude");
         FileEditor b = edit(other, "/demo/exclude")) {
       FileLock first = a.tryLock(LockSpec.exclusive(10, 10)).orElseThrow();
-      assertTrue(b.tryLock(LockSpec.shared(19, 1)).isEmpty());
       assertTrue(b.tryLock(LockSpec.wholeFile(/* exclusive= */ true)).isPresent());
       FileLock beside = b.tryLock(LockSpec.exclusive(20, Long.MAX_VALUE)).orElseThrow();
       assertTrue(beside.fence() > first.fence());
@@ -96,10 +95,6 @@ final class LocksTest {
       assertEquals(19, holder.lock().end());
       assertEquals("user/alice", holder.principal());
       assertFalse(holder.own());
-      first.close();
-      assertTrue(b.tryLock(LockSpec.shared(0, 15)).isPresent());
-      assertTrue(a.tryLock(LockSpec.shared(0, 5)).isPresent());
-      assertTrue(a.tryLock(LockSpec.exclusive(0, 5)).isEmpty());
     }
   }
 
@@ -119,25 +114,6 @@ final class LocksTest {
           got(waiting(hers, ALL)).close();
         }
         assertFalse(lock.isValid());
-      }
-    }
-  }
-
-  @Test
-  void whoGetsALockSeesWhatWasWrittenUnderIt() throws Exception {
-    try (Skerry one = cluster.connect("alice");
-        Skerry other = cluster.connect("alice");
-        FileEditor a = edit(one, "/demo/counter");
-        FileEditor b = edit(other, "/demo/counter")) {
-      for (int i = 0; i < 6; i++) {
-        FileEditor writer = i % 2 == 0 ? a : b;
-        FileLock lock = got(waiting(writer, ALL));
-        byte[] counter = new byte[1];
-        int length = writer.read(0, counter, 0, 1);
-        assertEquals(i == 0 ? -1 : 1, length);
-        assertEquals(i, counter[0]);
-        writer.write(0, new byte[] {(byte) (i + 1)}, 0, 1);
-        lock.close();
       }
     }
   }

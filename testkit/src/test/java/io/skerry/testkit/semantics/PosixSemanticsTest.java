@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.client.AclEntry;
-import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes.Existing;
 import io.skerry.client.FileReader;
@@ -150,29 +148,6 @@ class PosixSemanticsTest {
         ErrorCode.NOT_PERMITTED,
         () -> alice.createSpecial("/demo/null", FileType.CHARACTER_DEVICE, 0666, 1L << 32 | 3));
     assertFalse(bob.exists("/demo/null"));
-  }
-
-  @Test
-  void anAccessListOpensADoorForOneUser() throws Exception {
-    alice.makeDirectory("/demo/project", 0700);
-    refused(ErrorCode.PERMISSION_DENIED, () -> bob.list("/demo/project"));
-    List<AclEntry> open =
-        List.of(
-            new AclEntry(Tag.OWNER, "", 7),
-            new AclEntry(Tag.USER, "bob", 7),
-            new AclEntry(Tag.OWNING_GROUP, "", 0),
-            new AclEntry(Tag.MASK, "", 7),
-            new AclEntry(Tag.OTHER, "", 0));
-    alice.attributes().setAcl("/demo/project", open);
-    alice.attributes().setDefaultAcl("/demo/project", open);
-    alice.makeDirectory("/demo/project/inner", 0777, 022);
-
-    assertEquals(open, bob.attributes().acl("/demo/project/inner").access());
-    assertEquals(open, bob.attributes().acl("/demo/project/inner").defaults());
-    bob.makeDirectory("/demo/project/inner/bobs", 0755);
-    refused(ErrorCode.NOT_PERMITTED, () -> bob.attributes().setAcl("/demo/project", List.of()));
-    alice.setMode("/demo/project", 0700);
-    refused(ErrorCode.PERMISSION_DENIED, () -> bob.list("/demo/project"));
   }
 
   @Test

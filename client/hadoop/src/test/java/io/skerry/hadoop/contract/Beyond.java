@@ -9,6 +9,8 @@ enum Beyond {
   WRITING_ANYWHERE,
   /// A file has one name for it.
   HARD_LINKS,
+  /// It has none.
+  LOCKS,
   /// It demands that this is refused.
   RENAMING_TO_ITSELF;
 
@@ -21,6 +23,9 @@ enum Beyond {
           "gapsReadAsZerosAndTheEndIsTheEnd", WRITING_ANYWHERE,
           "aFileCanBeCut", WRITING_ANYWHERE,
           "namesOfAFileShareEverything", HARD_LINKS,
+          "noNameGoesToAnotherNamespace", HARD_LINKS,
+          "locksExcludeEachOtherByRangeUntilTheyEnd", LOCKS,
+          "whoWaitsForALockSeesWhatWasWrittenUnderIt", LOCKS,
           "aRenameReplacesOnlyWhenAsked", RENAMING_TO_ITSELF);
 
   static Optional<Beyond> of(String test) {

@@ -77,6 +77,11 @@ final class DoorContractIT extends StrangerContract {
     }
   }
 
+  @Override
+  protected String elsewhere() {
+    return "/scratch";
+  }
+
   /// Each test must end where {@link Beyond} says, and nowhere before or after.
   static final class AsFarAsItGoes implements InvocationInterceptor {
     @Override

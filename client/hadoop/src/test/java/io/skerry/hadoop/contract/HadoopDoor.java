@@ -1,5 +1,6 @@
 package io.skerry.hadoop.contract;
 
+import io.skerry.testkit.contract.AclDoor;
 import io.skerry.testkit.contract.AttributeDoor;
 import io.skerry.testkit.contract.Door;
 import io.skerry.testkit.contract.DoorException;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -47,7 +49,8 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
           "Invalid argument", Trouble.INVALID,
           "a name is not valid", Trouble.INVALID,
           "Operation not permitted", Trouble.NOT_PERMITTED,
-          "No data available", Trouble.NO_DATA);
+          "No data available", Trouble.NO_DATA,
+          " are apart", Trouble.OTHER_NAMESPACE);
 
   /// The same file system, from another directory on.
   HadoopDoor in(Path directory) {
@@ -55,16 +58,17 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   /// Of parts, since names may hold what Hadoop would parse.
-  private Path at(String path) {
-    String text = root.toUri().getPath() + (path.isEmpty() ? "" : "/" + path);
+  Path at(String path) {
+    String below = root.toUri().getPath() + (path.isEmpty() ? "" : "/" + path);
+    String text = path.startsWith("/") ? path : below;
     return new Path(files.getUri().getScheme(), files.getUri().getAuthority(), text);
   }
 
-  private interface Call<T> {
+  interface Call<T> {
     T run() throws IOException;
   }
 
-  private static <T> T call(Call<T> call) throws DoorException {
+  static <T> T call(Call<T> call) throws DoorException {
     try {
       return call.run();
     } catch (DoorException e) {
@@ -74,11 +78,11 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     }
   }
 
-  private interface Action {
+  interface Action {
     void run() throws IOException;
   }
 
-  private static void doing(Action action) throws DoorException {
+  static void doing(Action action) throws DoorException {
     try {
       action.run();
     } catch (DoorException e) {
@@ -151,7 +155,19 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     return call(() -> files.exists(file));
   }
 
-  private record Reading(FSDataInputStream in, long size) implements OpenFile {
+  private interface Unlocked extends OpenFile {
+    @Override
+    default Optional<Lock> tryLock(long position, long length, boolean shared) {
+      throw Beyond.LOCKS.reached();
+    }
+
+    @Override
+    default Lock lock() {
+      throw Beyond.LOCKS.reached();
+    }
+  }
+
+  private record Reading(FSDataInputStream in, long size) implements Unlocked {
     @Override
     public byte[] read(long position, int length) throws DoorException {
       byte[] bytes = new byte[(int) Math.max(0, Math.min(length, size - position))];
@@ -178,7 +194,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     }
   }
 
-  private record Writing(FSDataOutputStream out, boolean appends) implements OpenFile {
+  private record Writing(FSDataOutputStream out, boolean appends) implements Unlocked {
     @Override
     public byte[] read(long position, int length) {
       throw Beyond.WRITING_ANYWHERE.reached();
@@ -252,6 +268,11 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
+  public void renameAtOnce(String source, String target) throws DoorException {
+    rename(source, target, /* replace= */ true);
+  }
+
+  @Override
   public void copy(String source, String target, boolean replace) throws DoorException {
     doing(
         () -> {
@@ -272,6 +293,11 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   @Override
   public AttributeDoor attributes() {
     return this;
+  }
+
+  @Override
+  public AclDoor acls() {
+    return new HadoopAcls(this);
   }
 
   @Override

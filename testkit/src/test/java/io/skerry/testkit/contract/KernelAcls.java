@@ -1,0 +1,70 @@
+package io.skerry.testkit.contract;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// Access control lists as the extended attributes of Linux, which Java cannot reach.
+///
+/// @param numbers of users, by their names
+record KernelAcls(Path root, Map<String, Integer> numbers) implements AclDoor {
+  private static final String SET =
+      """
+      users = [(2, int(word.split(':')[1]), int(word.split(':')[0])) for word in sys.argv[3:]]
+      mask = [(16, functools.reduce(int.__or__, [user[1] for user in users]), -1)] if users else []
+      entries = [(1, 7, -1), *users, (4, 0, -1), *mask, (32, 0, -1)]
+      packed = b''.join(struct.pack('<HHi', *entry) for entry in entries)
+      os.setxattr(path, name, struct.pack('<I', 2) + packed)
+      """;
+
+  private static final String GET =
+      """
+      packed = os.getxattr(path, name)[4:] if name in os.listxattr(path) else b''
+      for tag, rights, number in struct.iter_unpack('<HHi', packed):
+        if tag == 2: print(number, rights, sep=':')
+      """;
+
+  @Override
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+    List<String> command = command(SET, path, scope);
+    rights.forEach((user, his) -> command.add(numbers.get(user) + ":" + his));
+    PathDoor.doing(() -> said(command));
+  }
+
+  @Override
+  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
+    return PathDoor.call(() -> said(command(GET, path, scope)))
+        .lines()
+        .map(line -> line.split(":", 2))
+        .collect(Collectors.toMap(words -> name(words[0]), words -> Integer.valueOf(words[1])));
+  }
+
+  private String name(String number) {
+    return numbers.entrySet().stream()
+        .filter(user -> user.getValue().toString().equals(number))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(number);
+  }
+
+  private List<String> command(String script, String path, Scope scope) {
+    String start = "import functools, os, struct, sys; path, name = sys.argv[1:3]\n";
+    String name = "system.posix_acl_" + scope.name().toLowerCase(Locale.ROOT);
+    return new ArrayList<>(
+        List.of("python3", "-c", start + script, root.resolve(path).toString(), name));
+  }
+
+  private static String said(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(said);
+    }
+    return said;
+  }
+}
