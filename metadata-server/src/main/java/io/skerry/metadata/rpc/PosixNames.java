@@ -1,8 +1,10 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Names of users and groups as POSIX ids: a name of group 0, or a plain number.
@@ -16,19 +18,20 @@ final class PosixNames {
   }
 
   int uid(String name) {
-    Optional<User> user = access.find(rows -> rows.user(name));
-    return user.map(User::uid).orElseGet(() -> number(name, "user"));
+    return id(name, "user", rows -> rows.user(name).map(User::uid));
   }
 
   int gid(String name) {
-    Optional<UserGroup> group = access.find(rows -> rows.userGroup(name));
-    return group.map(UserGroup::gid).orElseGet(() -> number(name, "group"));
+    return id(name, "group", rows -> rows.userGroup(name).map(UserGroup::gid));
   }
 
-  private static int number(String name, String what) {
-    if (!NUMBER.matcher(name).matches()) {
-      throw Translation.invalid("no " + what + " \"" + name + '"');
+  /// No name begins with a digit, and to miss one costs a question to the leader of group 0.
+  private int id(String name, String what, Function<RootRows, Optional<Integer>> lookup) {
+    if (NUMBER.matcher(name).matches()) {
+      return Integer.parseInt(name);
     }
-    return Integer.parseInt(name);
+    return access
+        .find(lookup)
+        .orElseThrow(() -> Translation.invalid("no " + what + " \"" + name + '"'));
   }
 }
