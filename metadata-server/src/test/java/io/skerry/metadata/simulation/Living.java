@@ -15,6 +15,9 @@ import java.util.function.Predicate;
 
 /// What the model's tree holds at one moment, in lists to draw from.
 final class Living {
+  /// So far back files without a name are looked for, or a step would cost more with every one.
+  private static final int RECENT_NODES = 2_000;
+
   final List<ModelNode> all;
   private final Map<FileType, List<ModelNode>> byType = new HashMap<>();
   private final Map<String, ModelNode> linksByText = new HashMap<>();
@@ -23,7 +26,11 @@ final class Living {
   final List<ModelNode> nameless;
 
   Living(ModelTree model) {
-    this(model.root, model.nodes.values().stream().filter(Living::nameless).toList());
+    this(
+        model.root,
+        model.nodes.tailMap(model.nodes.lastKey() - RECENT_NODES).values().stream()
+            .filter(Living::nameless)
+            .toList());
   }
 
   Living(ModelNode root) {

@@ -5,21 +5,25 @@ import static io.skerry.proto.types.ErrorCode.INVALID_ARGUMENT;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
 import static io.skerry.proto.types.ErrorCode.NOT_SUPPORTED;
 import static io.skerry.proto.types.ErrorCode.NO_DATA;
+import static io.skerry.proto.types.ErrorCode.NO_SPACE;
+import static io.skerry.proto.types.ErrorCode.OUT_OF_RANGE;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.TOO_BIG;
 
+import io.skerry.metadata.command.AttributeChange;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.Mode;
 import io.skerry.metadata.command.RemoveExtendedAttribute;
 import io.skerry.metadata.command.SetAcl;
+import io.skerry.metadata.command.SetAttributes;
 import io.skerry.metadata.command.SetExtendedAttribute;
 import io.skerry.proto.types.FileType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Access control lists and extended attributes of the model.
+/// Owners, modes, access control lists and extended attributes of the model.
 final class ModelAttributes {
   private final ModelWalk paths;
 
@@ -44,10 +48,45 @@ final class ModelAttributes {
     }
   }
 
+  /// The node if its owner or mode is another now.
+  Optional<ModelNode> set(SetAttributes c) {
+    ModelNode node = paths.find(c.caller(), c.target());
+    AttributeChange change = c.change();
+    int uid = change.uid().orElse(node.uid);
+    int gid = change.gid().orElse(node.gid);
+    int mode = node.mode;
+    if (change.uid().isPresent() || change.gid().isPresent()) {
+      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
+      ModelRules.check(uid == node.uid || c.caller().superuser(), NOT_PERMITTED);
+      boolean joins = gid == node.gid || c.caller().superuser() || c.caller().in(gid);
+      ModelRules.check(joins, NOT_PERMITTED);
+      mode = node.directory() ? mode : ModelRules.withoutSetId(c.caller(), node);
+    }
+    if (change.mode().isPresent()) {
+      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
+      ModelRules.check(node.type != FileType.SYMBOLIC_LINK, NOT_SUPPORTED);
+      boolean group = c.caller().superuser() || c.caller().in(gid);
+      mode = change.mode().getAsInt() & (group ? 07777 : 05777);
+    }
+    if (change.atimeNow() && change.mtimeNow()) {
+      ModelRules.check(
+          ModelRules.owns(c.caller(), node) || ModelRules.may(c.caller(), node, 2),
+          PERMISSION_DENIED);
+    } else if (change.atimeNow() || change.mtimeNow() || change.mtimeNanos().isPresent()) {
+      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
+    }
+    boolean changed = uid != node.uid || gid != node.gid || mode != node.mode;
+    node.uid = uid;
+    node.gid = gid;
+    node.mode = mode;
+    return changed ? Optional.of(node) : Optional.empty();
+  }
+
   /// The node if its own rights are others now.
   Optional<ModelNode> setAcl(SetAcl c) {
     ModelNode node = paths.find(c.caller(), c.target());
     ModelRules.check(node.type != FileType.SYMBOLIC_LINK, NOT_SUPPORTED);
+    ModelRules.check(c.entries().size() <= 64, NO_SPACE);
     Map<String, Integer> list = AclModel.list(c.entries());
     ModelRules.check(AclModel.wellFormed(c.entries(), list), INVALID_ARGUMENT);
     ModelRules.check(!c.byDefault() || node.directory() || list.isEmpty(), PERMISSION_DENIED);
@@ -79,18 +118,28 @@ final class ModelAttributes {
     return node;
   }
 
+  private static void checkName(String name) {
+    ModelRules.check(name.startsWith("user."), NOT_SUPPORTED);
+    ModelRules.check(name.length() <= 255, OUT_OF_RANGE);
+  }
+
   void setAttribute(SetExtendedAttribute c) {
-    ModelRules.check(c.name().startsWith("user."), NOT_SUPPORTED);
+    checkName(c.name());
     ModelRules.check(c.value().length <= 64 << 10, TOO_BIG);
     ModelNode node = attributed(c.caller(), c.target());
     boolean there = node.attributes.containsKey(c.name());
     ModelRules.check(c.when() != SetExtendedAttribute.When.ABSENT || !there, ALREADY_EXISTS);
     ModelRules.check(c.when() != SetExtendedAttribute.When.PRESENT || there, NO_DATA);
+    Map<String, Integer> after = new TreeMap<>(node.attributes);
+    after.put(c.name(), c.value().length);
+    int bytes =
+        after.entrySet().stream().mapToInt(e -> 64 + e.getKey().length() + e.getValue()).sum();
+    ModelRules.check(bytes <= 128 << 10, NO_SPACE);
     node.attributes.put(c.name(), c.value().length);
   }
 
   void removeAttribute(RemoveExtendedAttribute c) {
-    ModelRules.check(c.name().startsWith("user."), NOT_SUPPORTED);
+    checkName(c.name());
     ModelNode node = attributed(c.caller(), c.target());
     ModelRules.check(node.attributes.remove(c.name()) != null, NO_DATA);
   }

@@ -3,6 +3,7 @@ package io.skerry.metadata.simulation;
 import static io.skerry.proto.types.ErrorCode.LOCKED;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.SESSION_LOST;
+import static io.skerry.proto.types.ErrorCode.TOO_MANY_LOCKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.LockWish;
@@ -15,6 +16,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,9 @@ import java.util.TreeSet;
 /// last of which stands for all that come.
 final class ModelLocks {
   static final int BYTES = 24;
+
+  /// Locks on one file.
+  static final int FILE_MAX = 1_024;
 
   /// A session that nobody has.
   static final long NOBODY = 1L << 40;
@@ -65,7 +70,7 @@ final class ModelLocks {
     boolean reads = !writes && ModelRules.may(c.caller(), node, 4);
     ModelRules.check(open || may || reads, PERMISSION_DENIED);
     checkFree(node.id, c.wish());
-    granted(node.id, c.wish(), ModelTree.done(outcome).ids().get(1));
+    grant(node.id, c.wish(), outcome);
   }
 
   private void checkFree(long inode, LockWish wish) {
@@ -83,9 +88,10 @@ final class ModelLocks {
     }
   }
 
-  private void granted(long inode, LockWish wish, long fence) {
+  private void grant(long inode, LockWish wish, Outcome outcome) {
     Lock.Range range = wish.range();
     fill(inode, wish.owner(), range, wish.exclusive() ? EXCLUSIVE : SHARED);
+    long fence = ModelTree.done(outcome).ids().get(1);
     long session = wish.owner().session();
     holdings.computeIfAbsent(session, s -> new TreeMap<>()).putIfAbsent(inode, fence);
     ever.computeIfAbsent(session, s -> new TreeSet<>()).add(fence);
@@ -112,9 +118,26 @@ final class ModelLocks {
     char[] own =
         bytes.computeIfAbsent(
             new Held(inode, owner), h -> String.valueOf(NONE).repeat(BYTES).toCharArray());
-    for (int i = (int) range.start(); i <= last(range); i++) {
-      own[i] = with;
+    char[] after = own.clone();
+    Arrays.fill(after, (int) range.start(), last(range) + 1, with);
+    int locks =
+        bytes.entrySet().stream()
+            .filter(entry -> entry.getKey().inode == inode)
+            .mapToInt(entry -> count(entry.getValue()))
+            .sum();
+    ModelRules.check(locks - count(own) + count(after) <= FILE_MAX, TOO_MANY_LOCKS);
+    bytes.put(new Held(inode, owner), after);
+  }
+
+  /// Equal letters in a row are one lock.
+  private static int count(char[] letters) {
+    int count = 0;
+    for (int i = 0; i < BYTES; i++) {
+      if (letters[i] != NONE && (i == 0 || letters[i] != letters[i - 1])) {
+        count++;
+      }
     }
+    return count;
   }
 
   void end(long session) {

@@ -48,6 +48,9 @@ final class ModelNode {
   /// Names that trees have of it that were deleted: they may be there still, or not.
   int hidden;
 
+  /// Names that only its count knows of.
+  int pretended;
+
   /// If it is in the trash itself.
   Optional<ModelTrash.Thing> trashed = Optional.empty();
 

@@ -1,9 +1,11 @@
 package io.skerry.metadata.simulation;
 
+import static io.skerry.proto.types.ErrorCode.KEY_DESTROYED;
 import static io.skerry.proto.types.ErrorCode.NOT_ALLOCATED;
 import static io.skerry.proto.types.ErrorCode.NOT_ENOUGH_COPIES;
 import static io.skerry.proto.types.ErrorCode.NOT_INLINE;
 import static io.skerry.proto.types.ErrorCode.QUOTA_EXCEEDED;
+import static io.skerry.proto.types.ErrorCode.STALE_EPOCH;
 
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.NewChunk;
@@ -18,6 +20,9 @@ import java.util.TreeSet;
 
 /// What sessions hold: chunks, keys of files to come, rights to write.
 final class ModelSessions {
+  /// A storage node that has left all placement groups.
+  static final int FORMER_NODE = 5;
+
   private final Map<Long, Set<Long>> chunks = new TreeMap<>();
   private final Map<Long, Set<Long>> keys = new TreeMap<>();
   private final Map<Long, List<Long>> writing = new TreeMap<>();
@@ -27,6 +32,9 @@ final class ModelSessions {
 
   /// Whether the namespace has all the inodes that its quota allows.
   boolean full;
+
+  /// File keys up to this number were lost with the key of the namespace.
+  long keysLost;
 
   void checkRoom() {
     ModelRules.check(!full, QUOTA_EXCEEDED);
@@ -66,9 +74,11 @@ final class ModelSessions {
     keys(session).remove(key);
   }
 
+  /// @param key that has sealed them
   /// @param before bytes that the file has and keeps
   /// @param base what the chunks' offsets count from
-  void checkChunks(long session, List<NewChunk> written, long before, long base) {
+  void checkChunks(long session, long key, List<NewChunk> written, long before, long base) {
+    ModelRules.check(written.isEmpty() || key > keysLost, KEY_DESTROYED);
     long end = written.stream().mapToLong(c -> base + c.offset() + c.length()).max().orElse(0);
     for (NewChunk chunk : written) {
       ModelRules.check(chunks(session).contains(chunk.chunk().low()), NOT_ALLOCATED);
@@ -76,8 +86,9 @@ final class ModelSessions {
         ModelRules.check(Math.max(before, end) <= inlineBytes, NOT_INLINE);
         continue;
       }
-      long copies = chunk.receipts().stream().mapToInt(r -> r.node()).distinct().count();
-      ModelRules.check(copies >= 2, NOT_ENOUGH_COPIES);
+      long copies = chunk.receipts().stream().filter(r -> r.node() != FORMER_NODE).count();
+      boolean left = copies < chunk.receipts().size();
+      ModelRules.check(copies >= 2, left ? STALE_EPOCH : NOT_ENOUGH_COPIES);
     }
   }
 

@@ -8,11 +8,10 @@ import static io.skerry.proto.types.ErrorCode.IS_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_FOUND;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
-import static io.skerry.proto.types.ErrorCode.NOT_SUPPORTED;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
+import static io.skerry.proto.types.ErrorCode.TOO_MANY_LINKS;
 import static io.skerry.proto.types.ErrorCode.VERSION_CONFLICT;
 
-import io.skerry.metadata.command.AttributeChange;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.CloneFile;
 import io.skerry.metadata.command.CloneRange;
@@ -49,7 +48,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -58,8 +57,10 @@ import java.util.TreeSet;
 /// What the namespace should do, written as plainly as possible. The simulation compares every
 /// outcome of the real commands, and the whole tree, with it.
 final class ModelTree {
+  static final int LINKS_MAX = 65_000;
+
   /// Every node that was ever made.
-  final Map<Long, ModelNode> nodes = new TreeMap<>();
+  final NavigableMap<Long, ModelNode> nodes = new TreeMap<>();
 
   final ModelNode root = new ModelNode(1, FileType.DIRECTORY);
 
@@ -114,7 +115,7 @@ final class ModelTree {
         case DeleteTree c -> deleteTree(c, outcome);
         case RestoreTrash c -> trash.restore(c, outcome);
         case EmptyTrash c -> trash.empty(c, outcome);
-        case SetAttributes c -> setAttributes(c);
+        case SetAttributes c -> attributes.set(c).ifPresent(trash::changed);
         case TakeLock c -> locks.take(c, outcome);
         case ReleaseLocks c -> locks.release(c);
       }
@@ -178,6 +179,7 @@ final class ModelTree {
     ModelRules.check(!node.directory(), NOT_PERMITTED);
     // In a deleted tree it may still have its name.
     ModelRules.check(!node.limbo || !real.equals(Optional.of(NOT_FOUND)), NOT_FOUND);
+    ModelRules.check(node.homes.size() + node.pretended < LINKS_MAX, TOO_MANY_LINKS);
     ModelRules.check(node.quota == spot.directory().quota, CROSS_NAMESPACE);
     name(spot, node);
   }
@@ -186,7 +188,7 @@ final class ModelTree {
     ModelWalk.Spot spot = free(c.caller(), c.target(), FileType.REGULAR);
     if (c.start() instanceof CreateFile.Content content) {
       sessions.checkKey(content.session(), content.fileKey());
-      sessions.checkChunks(content.session(), content.chunks(), 0, 0);
+      sessions.checkChunks(content.session(), content.fileKey(), content.chunks(), 0, 0);
     }
     sessions.checkRoom();
     ModelNode node = born(c.caller(), spot, FileType.REGULAR, c.mode(), done(outcome).ids().get(0));
@@ -231,7 +233,8 @@ final class ModelTree {
     ModelRules.check(c.chunks().isEmpty() || c.fileKey() == node.key, INVALID_ARGUMENT);
     boolean instead = c.where() == CommitFile.Where.INSTEAD;
     long base = c.where() == CommitFile.Where.APPENDED ? node.bytes.length : 0;
-    sessions.checkChunks(c.session(), c.chunks(), instead ? 0 : node.bytes.length, base);
+    sessions.checkChunks(
+        c.session(), c.fileKey(), c.chunks(), instead ? 0 : node.bytes.length, base);
     if (c.chunks().isEmpty() && !instead) {
       return;
     }
@@ -349,40 +352,6 @@ final class ModelTree {
     if (!c.forGood()) {
       trash.take(c.caller(), c.nowNanos(), spot, outcome);
     }
-  }
-
-  private void setAttributes(SetAttributes c) {
-    ModelNode node = paths.find(c.caller(), c.target());
-    AttributeChange change = c.change();
-    int uid = change.uid().orElse(node.uid);
-    int gid = change.gid().orElse(node.gid);
-    int mode = node.mode;
-    if (change.uid().isPresent() || change.gid().isPresent()) {
-      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
-      ModelRules.check(uid == node.uid || c.caller().superuser(), NOT_PERMITTED);
-      boolean joins = gid == node.gid || c.caller().superuser() || c.caller().in(gid);
-      ModelRules.check(joins, NOT_PERMITTED);
-      mode = node.directory() ? mode : ModelRules.withoutSetId(c.caller(), node);
-    }
-    if (change.mode().isPresent()) {
-      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
-      ModelRules.check(node.type != FileType.SYMBOLIC_LINK, NOT_SUPPORTED);
-      boolean group = c.caller().superuser() || c.caller().in(gid);
-      mode = change.mode().getAsInt() & (group ? 07777 : 05777);
-    }
-    if (change.atimeNow() && change.mtimeNow()) {
-      ModelRules.check(
-          ModelRules.owns(c.caller(), node) || ModelRules.may(c.caller(), node, 2),
-          PERMISSION_DENIED);
-    } else if (change.atimeNow() || change.mtimeNow() || change.mtimeNanos().isPresent()) {
-      ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
-    }
-    if (uid != node.uid || gid != node.gid || mode != node.mode) {
-      trash.changed(node);
-    }
-    node.uid = uid;
-    node.gid = gid;
-    node.mode = mode;
   }
 
   static Optional<ErrorCode> refusal(Outcome outcome) {

@@ -22,18 +22,16 @@ import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.OpenForWrite;
 import io.skerry.metadata.command.PunchHole;
 import io.skerry.metadata.command.RemoveDirectory;
-import io.skerry.metadata.command.RemoveExtendedAttribute;
 import io.skerry.metadata.command.Rename;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.SetAcl;
 import io.skerry.metadata.command.SetAttributes;
 import io.skerry.metadata.command.SetDirectoryQuota;
-import io.skerry.metadata.command.SetExtendedAttribute;
 import io.skerry.metadata.command.Truncate;
 import io.skerry.metadata.command.Unlink;
-import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -50,16 +48,10 @@ final class RandomCommands {
       List.of(0777, 0777, 0775, 0755, 01777, 02775, 0700);
   private static final List<Integer> FILE_MODES = List.of(0666, 0644, 0664, 0600, 04755, 02775);
 
-  private static final List<SetExtendedAttribute.When> WHEN =
-      List.of(
-          SetExtendedAttribute.When.ALWAYS,
-          SetExtendedAttribute.When.ALWAYS,
-          SetExtendedAttribute.When.ABSENT,
-          SetExtendedAttribute.When.PRESENT);
   private static final List<FileType> SPECIAL =
       List.of(FileType.FIFO, FileType.FIFO, FileType.SOCKET, FileType.CHARACTER_DEVICE);
 
-  /// None that a directory ever uses up: tests of their own look at that.
+  /// None that a directory ever uses up: [SimulatedLimits] sets those.
   private static final List<Namespace.Quota> QUOTAS =
       List.of(
           new Namespace.Quota(1L << 40, 0), new Namespace.Quota(0, 1L << 40), Namespace.Quota.NONE);
@@ -205,69 +197,17 @@ final class RandomCommands {
 
   /// Special files and what stands beside an inode.
   private NamespaceCommand beside(long now, Caller caller) {
-    String name = (chance(20) ? "trusted.a" : "user.a") + random.nextInt(3);
+    RandomAttributes attributes = new RandomAttributes(random, living, at);
     return switch (random.nextInt(6)) {
       case 0 ->
           chance(2)
               ? new SetDirectoryQuota(caller, at.some(FileType.DIRECTORY), pick(QUOTAS))
               : new MakeNode(
                   now, caller, at.freeSpot(), pick(SPECIAL), mode(FILE_MODES), 5L << 32 | 1);
-      case 1, 2 -> setAcl(now, caller);
-      case 3 -> removeAttribute(now, caller, name);
-      default ->
-          new SetExtendedAttribute(
-              now,
-              caller,
-              at.some(chance(3) ? FileType.DIRECTORY : FileType.REGULAR),
-              name,
-              new byte[chance(30) ? (64 << 10) + 1 : random.nextInt(100)],
-              pick(WHEN));
+      case 1, 2 -> attributes.setAcl(now, caller);
+      case 3 -> attributes.remove(now, caller);
+      default -> attributes.set(now, caller);
     };
-  }
-
-  /// Mostly of something that belongs to the caller; a default list mostly of a directory.
-  private SetAcl setAcl(long now, Caller caller) {
-    boolean byDefault = chance(3);
-    List<ModelNode> own =
-        living.all.stream()
-            .filter(node -> node.uid == caller.uid() && node.type != FileType.SYMBOLIC_LINK)
-            .filter(node -> !byDefault || node.directory())
-            .toList();
-    FileTarget target = own.isEmpty() || chance(6) ? at.any() : at.target(at.node(own));
-    return new SetAcl(now, caller, target, byDefault, entries());
-  }
-
-  /// Mostly one that is there.
-  private RemoveExtendedAttribute removeAttribute(long now, Caller caller, String name) {
-    List<ModelNode> having =
-        living.all.stream().filter(node -> !node.attributes.isEmpty()).toList();
-    if (having.isEmpty() || chance(6)) {
-      return new RemoveExtendedAttribute(now, caller, at.any(), name);
-    }
-    ModelNode node = at.node(having);
-    String present = node.attributes.keySet().iterator().next();
-    return new RemoveExtendedAttribute(now, caller, at.target(node), present);
-  }
-
-  /// A list that leaves most doors open, or none, or nonsense.
-  private List<Acl.Entry> entries() {
-    if (chance(6)) {
-      return List.of();
-    }
-    List<Acl.Entry> entries = new ArrayList<>();
-    entries.add(new Acl.Entry(Acl.Tag.OWNER, 0, 7));
-    entries.add(new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, chance(3) ? random.nextInt(8) : 7));
-    entries.add(new Acl.Entry(Acl.Tag.OTHER, 0, chance(4) ? random.nextInt(8) : 7));
-    boolean named = chance(2);
-    if (named) {
-      entries.add(
-          new Acl.Entry(Acl.Tag.USER, chance(2) ? 1000 : 1001, chance(2) ? random.nextInt(8) : 7));
-      entries.add(new Acl.Entry(Acl.Tag.GROUP, 3000, chance(4) ? random.nextInt(8) : 7));
-    }
-    if (named != chance(12)) {
-      entries.add(new Acl.Entry(Acl.Tag.MASK, 0, chance(4) ? random.nextInt(8) : 7));
-    }
-    return entries;
   }
 
   private Mode mode(List<Integer> modes) {
@@ -340,7 +280,7 @@ final class RandomCommands {
       chunks.add(
           inline
               ? Scene.inline(chunk, offset, length)
-              : scene.written(session, chunk, offset, length, copies));
+              : stored(scene.written(session, chunk, offset, length, copies)));
       offset += length + (chance(2) ? 0 : random.nextInt(100));
     }
     if (chance(40)) {
@@ -348,6 +288,25 @@ final class RandomCommands {
       chunks.add(scene.written(session, foreign, offset, 5, 2));
     }
     return chunks;
+  }
+
+  /// Now and then one of its copies was taken by a node that has left the placement group since.
+  private NewChunk stored(NewChunk chunk) {
+    if (!chance(40)) {
+      return chunk;
+    }
+    List<ChunkReceipt> receipts = new ArrayList<>(chunk.receipts());
+    ChunkReceipt was = receipts.removeLast();
+    receipts.add(
+        new ChunkReceipt(
+            was.incarnation(),
+            was.pg(),
+            was.epoch() - 1,
+            ModelSessions.FORMER_NODE,
+            was.chunk(),
+            was.length(),
+            was.checksum()));
+    return new NewChunk(chunk.offset(), chunk.chunk(), chunk.length(), receipts);
   }
 
   /// Empty, or with what was written before the file has a name.

@@ -35,7 +35,7 @@ final class SimulatedBackups {
   private long last;
 
   /// Versions of the cluster map, higher than those that other commands make here.
-  private long changes = 1_000;
+  private long changes = 1L << 40;
 
   SimulatedBackups(Random random) {
     this.random = random;
@@ -130,8 +130,11 @@ final class SimulatedBackups {
     backups.clear();
     known.clear();
     changes++;
-    return List.of(
-        new AdoptBackups(1, changes, backups),
-        new ReleaseHeld(nowMillis, store.all(HeldChunk.class)));
+    List<Command> commands = new ArrayList<>(List.of(new AdoptBackups(1, changes, backups)));
+    List<HeldChunk> held = store.all(HeldChunk.class);
+    for (int from = 0; from < held.size(); from += ReleaseHeld.CHUNKS_MAX) {
+      commands.add(new ReleaseHeld(nowMillis, held.subList(from, held.size())));
+    }
+    return commands;
   }
 }

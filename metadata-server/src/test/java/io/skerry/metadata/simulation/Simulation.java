@@ -1,9 +1,7 @@
 package io.skerry.metadata.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Acls;
 import io.skerry.metadata.command.AllocateChunks;
 import io.skerry.metadata.command.Batch;
 import io.skerry.metadata.command.Caller;
@@ -20,14 +18,10 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.SetTrash;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.command.TrimFeed;
-import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Detached;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.HeldChunk;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Trashed;
@@ -36,18 +30,17 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.InodeId;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// One run of the simulation: callers with sessions, a leader that loses batches, two followers.
@@ -64,8 +57,7 @@ final class Simulation {
   private final ModelTree model = new ModelTree();
   private final Scene scene = new Scene();
   private final RandomCommands commands;
-  private final List<MemoryStore> followers = List.of(new MemoryStore(), new MemoryStore());
-  private final List<List<Change>> log = new ArrayList<>();
+  private final List<Follower> followers = List.of(new Follower(), new Follower());
   private final Map<String, Client> clients = new HashMap<>();
   private final Set<ChunkId> deleted = new TreeSet<>();
   private final SimulatedBackups backups;
@@ -73,6 +65,7 @@ final class Simulation {
   private final SimulatedCompaction compaction;
   private final SimulatedCoding coding;
   private final SimulatedBatches batches;
+  private final SimulatedLimits limits;
   private final Tally tally = new Tally();
   private final RandomHolds holds = new RandomHolds(model.open);
   private FeedMirror mirror;
@@ -92,13 +85,26 @@ final class Simulation {
 
   private record Answer(Submission submission, Outcome outcome) {}
 
+  /// A replica, and the entries of the log that it has not applied yet.
+  private static final class Follower {
+    final MemoryStore store = new MemoryStore();
+    final Queue<List<Change>> behind = new ArrayDeque<>();
+
+    void catchUp() {
+      while (!behind.isEmpty()) {
+        store.commit(store.appliedIndex() + 1, behind.remove());
+      }
+    }
+  }
+
   Simulation(long seed) {
     random = new Random(seed);
     backups = new SimulatedBackups(new Random(seed));
-    keys = new SimulatedKeys(new Random(seed));
+    keys = new SimulatedKeys(new Random(seed), model.sessions);
     compaction = new SimulatedCompaction(new Random(seed), scene, this::service);
     coding = new SimulatedCoding(new Random(seed), scene, this::service);
     batches = new SimulatedBatches(new Random(seed), scene.store(), holds);
+    limits = new SimulatedLimits(new Random(seed), scene, model, new Leading(), tally);
     model.sessions.inlineBytes = random.nextInt(4) == 0 ? 0 : random.nextInt(1_500);
     scene.keepInline(model.sessions.inlineBytes);
     keepTrash(random.nextInt(3) != 0);
@@ -106,7 +112,7 @@ final class Simulation {
     // The scene has committed by itself; followers start from its rows.
     List<Change> start = new ArrayList<>();
     scene.store().rows().forEach(row -> start.add(new Change.Put(row)));
-    followers.forEach(follower -> follower.commit(0, start));
+    followers.forEach(follower -> follower.store.commit(0, start));
     mirror = new FeedMirror(random, scene.store());
   }
 
@@ -139,7 +145,7 @@ final class Simulation {
     if (steps % (steps <= 400 ? CHECK_EVERY : CHECK_LONG_RUNS_EVERY) == 0) {
       StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
       backups.check(scene.store());
-      compareTrees();
+      new TreeCheck(scene.store(), model, compaction).compare();
       mirror.compare(scene.store());
     }
   }
@@ -157,11 +163,13 @@ final class Simulation {
 
   void finish() {
     model.open.clear();
-    while (expire(new ExpireTrash(scene.tick(), Scene.NAMESPACE, Long.MAX_VALUE, 100)) == 1) {
+    // Every step is followed by a look at all rows, and a long run leaves more to do.
+    int rows = Math.max(50, steps / 20);
+    while (expire(new ExpireTrash(scene.tick(), Scene.NAMESPACE, Long.MAX_VALUE, 2 * rows)) == 1) {
       StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
     }
     assertEquals(List.of(), scene.store().all(Trashed.class));
-    while (id(service(new PurgeStep(scene.tick(), 50, PurgeStep.Start.BEGINNING))) == 1) {
+    while (id(service(new PurgeStep(scene.tick(), rows, PurgeStep.Start.BEGINNING))) == 1) {
       StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
     }
     backups.finish(scene.store(), scene.nowMillis()).forEach(this::service);
@@ -169,11 +177,11 @@ final class Simulation {
     backups.check(scene.store());
     assertEquals(List.of(), scene.store().all(HeldChunk.class));
     assertEquals(List.of(), scene.store().all(Detached.class));
-    compareTrees();
+    new TreeCheck(scene.store(), model, compaction).compare();
     mirror.compare(scene.store());
-    for (MemoryStore follower : followers) {
-      catchUp(follower);
-      assertEquals(scene.store().rows(), follower.rows());
+    for (Follower follower : followers) {
+      follower.catchUp();
+      assertEquals(scene.store().rows(), follower.store.rows());
     }
   }
 
@@ -182,7 +190,7 @@ final class Simulation {
   }
 
   private void commit(List<Change> changes) {
-    log.add(changes);
+    followers.forEach(follower -> follower.behind.add(changes));
     for (Change change : changes) {
       if (change instanceof Change.Delete(RowKey<?> key) && key.table() == Table.INLINE_BYTES) {
         ByteBuffer id = ByteBuffer.wrap(key.bytes());
@@ -190,13 +198,7 @@ final class Simulation {
       }
     }
     scene.store().commit(scene.store().appliedIndex() + 1, changes);
-    followers.stream().filter(f -> random.nextInt(3) == 0).forEach(this::catchUp);
-  }
-
-  private void catchUp(MemoryStore follower) {
-    for (int i = (int) follower.appliedIndex(); i < log.size(); i++) {
-      follower.commit(i + 1, log.get(i));
-    }
+    followers.stream().filter(f -> random.nextInt(3) == 0).forEach(Follower::catchUp);
   }
 
   private List<Submission> submissions() {
@@ -306,6 +308,7 @@ final class Simulation {
       expire(new RandomTrash(random, model.trash).expiry(scene.tick()));
     }
     ModelQuotas.change(random, model.sessions, this::service);
+    limits.step();
     compaction.step();
     coding.step();
     backups.read(scene.store());
@@ -343,57 +346,34 @@ final class Simulation {
     return outcome;
   }
 
+  /// What [SimulatedLimits] needs of this run.
+  private final class Leading implements SimulatedLimits.Leader {
+    @Override
+    public NamespaceCommand draw() {
+      Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
+      commands.look();
+      return commands.next(caller, client(caller).session);
+    }
+
+    @Override
+    public List<Change> foresee(Command command) {
+      Batch batch = new Batch(scene.store(), holds);
+      batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
+      return batch.changes();
+    }
+
+    @Override
+    public Outcome execute(Command command) {
+      return service(command);
+    }
+
+    @Override
+    public void put(Row row) {
+      commit(List.of(new Change.Put(row)));
+    }
+  }
+
   private static long id(Outcome outcome) {
     return ((Outcome.Done) outcome).ids().get(0);
-  }
-
-  private void compareRights(ModelNode node, Inode inode) {
-    MemoryStore store = scene.store();
-    InodeExtras extras = inode.extras();
-    int namespace = inode.namespace();
-    assertEquals(node.rights, AclModel.list(Acls.entries(store, namespace, extras.acl())));
-    assertEquals(node.defaults, AclModel.list(Acls.entries(store, namespace, extras.defaultAcl())));
-    Map<String, Integer> attributes = new TreeMap<>();
-    store
-        .scan(ExtendedAttribute.of(namespace, inode.id()), 1 << 20)
-        .forEach(row -> attributes.put(row.name(), row.value().length));
-    assertEquals(node.attributes, attributes);
-  }
-
-  private void compareTrees() {
-    model.locks.compare(scene.store());
-    compare(model.root);
-    model.nodes.values().stream()
-        .filter(node -> node.homes.isEmpty() && model.open.contains(node.id))
-        .forEach(this::compare);
-  }
-
-  private void compare(ModelNode node) {
-    MemoryStore store = scene.store();
-    Inode inode = store.get(Inode.key(Scene.NAMESPACE, new InodeId(node.id))).orElseThrow();
-    assertEquals(node.type, inode.type());
-    assertEquals(
-        new Inode.Ownership(node.uid, node.gid, node.mode), inode.ownership(), inode::toString);
-    assertEquals(node.version, inode.version(), inode::toString);
-    assertEquals(node.quota, inode.extras().quota(), inode::toString);
-    assertEquals(node.text, inode.linkTarget(), inode::toString);
-    compareRights(node, inode);
-    if (!node.directory() && node.hidden == 0) {
-      assertEquals(node.homes.size(), inode.links(), inode::toString);
-    }
-    if (node.type == FileType.REGULAR) {
-      assertEquals(node.bytes.length, inode.size());
-      ModelNode actual = new ModelNode(node.id, node.type);
-      actual.bytes = new long[node.bytes.length];
-      for (Extent extent : store.scan(Extent.of(Scene.NAMESPACE, inode.id()), 1 << 20)) {
-        for (int i = 0; i < extent.length(); i++) {
-          actual.bytes[(int) extent.offset() + i] = compaction.original(extent, i);
-        }
-      }
-      assertArrayEquals(node.bytes, actual.bytes);
-    }
-    List<Dentry> entries = store.scan(Dentry.of(Scene.NAMESPACE, inode.id()), 1 << 20);
-    assertEquals(List.copyOf(node.children.keySet()), entries.stream().map(Dentry::name).toList());
-    node.children.values().forEach(this::compare);
   }
 }

@@ -30,7 +30,7 @@ class SimulationTest {
         SEEDS.stream()
             .map(
                 seed ->
-                    DynamicTest.dynamicTest("seed " + seed, () -> together.add(simulate(seed))));
+                    DynamicTest.dynamicTest("seed " + seed, () -> together.add(mostlyDone(seed))));
     DynamicTest everything =
         DynamicTest.dynamicTest("every command succeeded and failed", together::requireEverything);
     return Stream.concat(seeds, Stream.of(everything));
@@ -43,6 +43,14 @@ class SimulationTest {
     simulate(seed);
   }
 
+  /// Not asked of a seed by chance: a rare one would fail for no fault of the rules.
+  private static Tally mostlyDone(long seed) {
+    Tally tally = simulate(seed);
+    double done = tally.shareDone();
+    assertTrue(done >= 0.6, () -> "seed " + seed + ": only " + done + " of the commands succeeded");
+    return tally;
+  }
+
   private static Tally simulate(long seed) {
     Simulation simulation = new Simulation(seed);
     try {
@@ -53,9 +61,6 @@ class SimulationTest {
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
-    double done = simulation.tally().shareDone();
-    assertTrue(
-        done >= 0.6, () -> "-Dseed=" + seed + ": only " + done + " of the commands succeeded");
     return simulation.tally();
   }
 }

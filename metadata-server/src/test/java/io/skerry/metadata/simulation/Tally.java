@@ -13,8 +13,19 @@ import java.util.stream.Collectors;
 
 /// What has come of the commands of one or more simulations.
 final class Tally {
-  /// What the rules of the namespace refuse with. Limits of links and locks, room for attributes,
-  /// and receipts of an epoch that is over have tests of their own.
+  /// What a quota limits.
+  enum Limit {
+    NAMESPACE_BYTES,
+    NAMESPACE_INODES,
+    DIRECTORY_BYTES,
+    DIRECTORY_INODES;
+
+    boolean ofBytes() {
+      return this == NAMESPACE_BYTES || this == DIRECTORY_BYTES;
+    }
+  }
+
+  /// What the rules of the namespace refuse with.
   private static final Set<ErrorCode> CODES =
       EnumSet.of(
           ErrorCode.ALREADY_EXISTS,
@@ -24,6 +35,7 @@ final class Tally {
           ErrorCode.FILE_TOO_LARGE,
           ErrorCode.INVALID_ARGUMENT,
           ErrorCode.IS_A_DIRECTORY,
+          ErrorCode.KEY_DESTROYED,
           ErrorCode.LOCKED,
           ErrorCode.LOCK_LOST,
           ErrorCode.NAME_TOO_LONG,
@@ -35,18 +47,24 @@ final class Tally {
           ErrorCode.NOT_PERMITTED,
           ErrorCode.NOT_SUPPORTED,
           ErrorCode.NO_DATA,
+          ErrorCode.NO_SPACE,
           ErrorCode.NO_SUCH_DEVICE,
+          ErrorCode.OUT_OF_RANGE,
           ErrorCode.PERMISSION_DENIED,
           ErrorCode.QUOTA_EXCEEDED,
           ErrorCode.SESSION_LOST,
           ErrorCode.STALE,
+          ErrorCode.STALE_EPOCH,
           ErrorCode.SYMBOLIC_LINK_LOOP,
           ErrorCode.TOO_BIG,
+          ErrorCode.TOO_MANY_LINKS,
+          ErrorCode.TOO_MANY_LOCKS,
           ErrorCode.VERSION_CONFLICT);
 
   private final Set<String> succeeded = new TreeSet<>();
   private final Set<String> failed = new TreeSet<>();
   private final Set<ErrorCode> codes = EnumSet.noneOf(ErrorCode.class);
+  private final Set<Limit> usedUp = EnumSet.noneOf(Limit.class);
   private long done;
   private long refused;
 
@@ -62,12 +80,22 @@ final class Tally {
     }
   }
 
+  /// A command that was made for it was refused so; it does not count.
+  void occurred(ErrorCode code) {
+    codes.add(code);
+  }
+
+  void usedUp(Limit limit) {
+    usedUp.add(limit);
+  }
+
   void add(Tally other) {
     done += other.done;
     refused += other.refused;
     succeeded.addAll(other.succeeded);
     failed.addAll(other.failed);
     codes.addAll(other.codes);
+    usedUp.addAll(other.usedUp);
   }
 
   double shareDone() {
@@ -87,5 +115,6 @@ final class Tally {
     assertEquals(all, succeeded);
     assertEquals(all, failed);
     assertEquals(CODES, codes);
+    assertEquals(EnumSet.allOf(Limit.class), usedUp);
   }
 }
