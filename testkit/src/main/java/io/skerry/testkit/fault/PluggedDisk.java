@@ -20,6 +20,12 @@ public final class PluggedDisk implements AutoCloseable {
   private static final String HANG =
       "fsfreeze -f \"$0\" && echo hangs; read -r _; fsfreeze -u \"$0\"";
 
+  /// Keeps what it could get, and then fails.
+  private static final String FILL = "fallocate -l 1T \"$0\"; test -s \"$0\"";
+
+  /// Servers take no notice of what is in this folder.
+  private static final String FILLING = "lost+found/filling";
+
   private final Path directory;
   private final Path image;
   private boolean mounted;
@@ -81,6 +87,15 @@ public final class PluggedDisk implements AutoCloseable {
           var _ = process.onExit().join();
         });
     hanging = Optional.empty();
+  }
+
+  /// Takes all room that is left, until {@link #free}.
+  public void fill() {
+    RootCommands.run("bash", "-c", FILL, directory.resolve(FILLING).toString());
+  }
+
+  public void free() {
+    RootCommands.run("rm", directory.resolve(FILLING).toString());
   }
 
   /// Brings the disk back as it was when its power was cut. No process may use it any more.

@@ -1,11 +1,12 @@
 package io.skerry.testkit.history;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The content of one file, which is empty at first and gets whole pieces: the numbers of those
-/// that it consists of. Close-to-open consistency of whole contents is linearizability of this.
+/// The content of one file, which gets whole pieces: the numbers of those that it consists of.
+/// Close-to-open consistency of whole contents is linearizability of this.
 public final class ContentModel
     implements SequentialModel<List<Long>, ContentModel.Access, ContentModel.Content> {
   /// What clients do to a file.
@@ -15,6 +16,9 @@ public final class ContentModel
 
     /// Adds to its end, from opening to closing.
     record Append(long number) implements Access {}
+
+    /// Writes over the piece at this place, counted from 0, from opening to closing.
+    record Overwrite(int place, long number) implements Access {}
 
     /// Reads the content, from opening to closing.
     record Read() implements Access {}
@@ -27,9 +31,20 @@ public final class ContentModel
     }
   }
 
+  private final List<Long> initial;
+
+  /// Of a file that is empty at first.
+  public ContentModel() {
+    this(List.of());
+  }
+
+  public ContentModel(List<Long> initial) {
+    this.initial = List.copyOf(initial);
+  }
+
   @Override
   public List<Long> initial() {
-    return List.of();
+    return initial;
   }
 
   @Override
@@ -38,6 +53,11 @@ public final class ContentModel
       case Access.Replace(long number) -> Optional.of(List.of(number));
       case Access.Append(long number) ->
           Optional.of(Stream.concat(state.stream(), Stream.of(number)).toList());
+      case Access.Overwrite(int place, long number) -> {
+        List<Long> after = new ArrayList<>(state);
+        after.set(place, number);
+        yield Optional.of(List.copyOf(after));
+      }
       case Access.Read() ->
           result.isEmpty() || result.get().numbers().equals(state)
               ? Optional.of(state)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.NamespaceSpec;
@@ -13,6 +14,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.history.ContentModel.Access;
 import io.skerry.testkit.history.ContentModel.Content;
 import io.skerry.testkit.promise.Contents;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +37,8 @@ import java.util.stream.Collectors;
 
 /// Four clients that replace, extend and read the same file, and the question whether one order
 /// explains what they saw. They go from file to file, so that each has a short history, and many
-/// contents stay that must not be lost.
+/// contents stay that must not be lost. Of every second file they replace a piece in its midst
+/// instead of all.
 final class ContentRun implements AutoCloseable {
   /// Only a test that fails waits so long.
   static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -53,6 +56,13 @@ final class ContentRun implements AutoCloseable {
 
   private static final List<Kind> KINDS = List.of(Kind.values());
 
+  /// The pieces that every second file begins with. None ends where a block does.
+  private static final List<Integer> LENGTHS = List.of(5_001, 1_003, 70_001, 530_003, 5_001);
+
+  /// Which of them is replaced.
+  private static final Map<Kind, Integer> PLACES =
+      Map.of(Kind.REPLACE_INLINE, 1, Kind.REPLACE_SMALL, 2, Kind.REPLACE_LARGE, 3);
+
   /// What a client does.
   private enum Kind {
     READ,
@@ -64,8 +74,8 @@ final class ContentRun implements AutoCloseable {
     APPEND_LARGE
   }
 
-  /// One file, and what was done to it.
-  private record History(String path, Queue<Event<Access, Content>> events) {}
+  /// One file, the pieces that it had at first, and what was done to it.
+  private record History(String path, List<Long> initial, Queue<Event<Access, Content>> events) {}
 
   private final LocalCluster cluster;
   private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
@@ -143,7 +153,7 @@ final class ContentRun implements AutoCloseable {
     for (History history : histories) {
       assertEquals(
           Optional.empty(),
-          Linearizability.violation(new ContentModel(), telling(history)),
+          Linearizability.violation(new ContentModel(history.initial()), telling(history)),
           history.path());
     }
     return calls + " calls on " + histories.size() + " files; " + firstFailures();
@@ -182,6 +192,7 @@ final class ContentRun implements AutoCloseable {
                 switch (event.operation()) {
                   case Access.Replace(long number) -> seen.contains(number);
                   case Access.Append(long number) -> seen.contains(number);
+                  case Access.Overwrite it -> seen.contains(it.number());
                   case Access.Read() -> true;
                 })
         .toList();
@@ -192,7 +203,7 @@ final class ContentRun implements AutoCloseable {
   }
 
   /// Every second client stands at another site than the nodes: one of them passes its chunks on.
-  private Void work(int client, SplittableRandom random) throws IOException {
+  private void work(int client, SplittableRandom random) {
     try (Skerry alice = connect("alice", client % 2 == 0 ? "a" : "b")) {
       while (!stopped) {
         int call = calls.getAndIncrement();
@@ -202,6 +213,12 @@ final class ContentRun implements AutoCloseable {
         try {
           if (kind == Kind.READ) {
             read(client, alice.files(), history);
+          } else if (PLACES.containsKey(kind) && !history.initial().isEmpty()) {
+            overwrite(
+                client,
+                alice.files(),
+                history,
+                new Access.Overwrite(PLACES.getOrDefault(kind, 0), call));
           } else {
             write(client, alice.files(), history, Piece.drawn(kind, call, random));
           }
@@ -212,15 +229,25 @@ final class ContentRun implements AutoCloseable {
         LockSupport.parkNanos(random.nextLong(PAUSE_MAX.toNanos()));
       }
     }
-    return null;
   }
 
   /// Of the file with this number, which is made if it is not there.
-  private synchronized History history(FileSystem files, int number) throws IOException {
+  private synchronized History history(FileSystem files, int number) {
     while (histories.size() <= number) {
       String path = "/data/f" + histories.size();
-      Contents.write(files, path, new byte[0]);
-      histories.add(new History(path, new ConcurrentLinkedQueue<>()));
+      List<Long> initial = new ArrayList<>();
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      for (int length : histories.size() % 2 == 0 ? List.<Integer>of() : LENGTHS) {
+        // Calls have the numbers from 0 on.
+        initial.add(Pieces.TORN - 1 - (long) histories.size() * LENGTHS.size() - initial.size());
+        bytes.writeBytes(Pieces.of(initial.getLast(), length));
+      }
+      await("a write of " + path)
+          .atMost(PATIENCE)
+          .pollDelay(Duration.ZERO)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> Contents.overwrite(files, path, bytes.toByteArray()));
+      histories.add(new History(path, initial, new ConcurrentLinkedQueue<>()));
     }
     return histories.get(number);
   }
@@ -248,6 +275,22 @@ final class ContentRun implements AutoCloseable {
       throw e;
     }
     Content written = new Content(List.of(number));
+    history.events().add(Event.of(client, access, written, invoked, System.nanoTime()));
+  }
+
+  private static void overwrite(
+      int client, FileSystem files, History history, Access.Overwrite access) throws IOException {
+    long position = LENGTHS.stream().limit(access.place()).mapToLong(length -> length).sum();
+    byte[] bytes = Pieces.of(access.number(), LENGTHS.get(access.place()));
+    CreateOptions options = CreateOptions.defaults().withoutCreating().updating();
+    long invoked = System.nanoTime();
+    try (FileEditor editor = files.edit(history.path(), options)) {
+      editor.write(position, bytes, 0, bytes.length);
+    } catch (IOException e) {
+      history.events().add(Event.unknown(client, access, invoked));
+      throw e;
+    }
+    Content written = new Content(List.of(access.number()));
     history.events().add(Event.of(client, access, written, invoked, System.nanoTime()));
   }
 

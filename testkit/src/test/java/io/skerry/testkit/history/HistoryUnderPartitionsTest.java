@@ -2,15 +2,16 @@ package io.skerry.testkit.history;
 
 import static org.awaitility.Awaitility.await;
 
-import io.skerry.client.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CutNetwork;
 import io.skerry.testkit.fault.FakeClocks;
+import io.skerry.testkit.fault.PluggedDisk;
 import io.skerry.testkit.history.NameRun.Mix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,18 +23,28 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Histories of names and of contents on a network that can be cut. [NameRun] and [StorageFaults]
+/// Histories of names and of contents on a network that can be cut. [NameRun] and [ContentFaults]
 /// say how to make them long.
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HistoryUnderPartitionsTest {
   private static final int DATA_GROUP = 1;
+  private static final int DISK_MEBIBYTES = 4_096;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<Integer> WRONG_SECONDS = List.of(-7_200, -2, 2, 7_200);
+
+  /// As long as a client waits for a silent server: it turns to the others when they elect.
+  private static final Duration ELECTION = Duration.ofSeconds(3);
+
+  /// Raft looks twice in an election timeout whether its leader has been answered within nine
+  /// tenths of one. Who wakes up after this time looks at once, finds nothing wrong, and takes
+  /// himself for the leader until well after the others have elected one.
+  private static final Duration NAP = ELECTION.multipliedBy(8).dividedBy(10);
 
   /// Storage nodes are soon taken for down, and what was replaced is soon garbage.
   private static final ClusterSpec SPEC =
       new ClusterSpec(3, 0, 1, "256m")
+          .withSetting("electionTimeoutMillis", ELECTION.toMillis())
           .withSetting("nodeLeaseMillis", 3_000)
           .withSetting("holdMillis", 2_000);
 
@@ -43,18 +54,22 @@ class HistoryUnderPartitionsTest {
   private static FakeClocks clocks;
   private static CutNetwork network;
   private static LocalCluster cluster;
+  private static Optional<PluggedDisk> disk = Optional.empty();
 
   @BeforeAll
   static void start() {
     clocks = new FakeClocks(directory.resolve("clocks"));
-    network = new CutNetwork(SPEC.metadata() + StorageFaults.NODES.size());
+    network = new CutNetwork(SPEC.metadata() + ContentFaults.NODES.size());
     cluster =
         LocalCluster.start(
             SPEC,
             directory.resolve("cluster"),
             server -> {
               network.enter(server);
-              if (!StorageFaults.NODES.contains(server.name())) {
+              if (server.name().equals(ContentFaults.AILING)) {
+                Path data = server.directory().resolve("data");
+                disk = Optional.of(PluggedDisk.under(data, DISK_MEBIBYTES));
+              } else if (!ContentFaults.NODES.contains(server.name())) {
                 clocks.give(server);
               }
             });
@@ -62,6 +77,7 @@ class HistoryUnderPartitionsTest {
 
   @AfterAll
   static void stop() {
+    disk.ifPresent(PluggedDisk::close);
     cluster.close();
     network.close();
   }
@@ -70,9 +86,10 @@ class HistoryUnderPartitionsTest {
   /// mixture. Comes before any clock has been wrong.
   @Test
   @Order(1)
-  void oneOrderExplainsContentsWhileStorageNodesFail(TestReporter reporter) throws Exception {
+  void oneOrderExplainsContentsWhileServersAndDisksFail(TestReporter reporter) throws Exception {
     try {
-      new StorageFaults(cluster, network).check(reporter);
+      ContentFaults.addNodes(cluster);
+      new ContentFaults(cluster, network, disk.orElseThrow()).check(reporter);
     } finally {
       network.heal();
     }
@@ -89,12 +106,22 @@ class HistoryUnderPartitionsTest {
         reporter,
         (number, random) -> {
           String leader = cluster.awaitLeader(DATA_GROUP);
-          // In turn: asleep; with a wrong clock; both, and killed as soon as it is back.
+          // In turn: after a nap; the same with a wrong clock; that, asleep, and then killed.
           int kind = (number - 1) % 3;
-          if (kind > 0) {
-            clocks.of(leader).set(wrong(random));
+          try (NameRun.Latecomers latecomers = run.latecomers()) {
+            if (kind > 0) {
+              clocks.of(leader).set(wrong(random));
+            }
+            network.cutOff(leader);
+            cluster.pause(leader);
+            if (kind == 2) {
+              sleep(run, leader, latecomers);
+            } else {
+              nap(run, leader, latecomers);
+            }
+          } finally {
+            network.heal();
           }
-          cutOff(run, leader, /* asleep= */ kind != 1);
           clocks.of(leader).set(Duration.ZERO);
           if (kind == 2) {
             cluster.kill(leader);
@@ -107,21 +134,26 @@ class HistoryUnderPartitionsTest {
     return Duration.ofSeconds(WRONG_SECONDS.get(random.nextInt(WRONG_SECONDS.size())));
   }
 
-  /// @param asleep whether the leader sleeps, too, until the others have gone on without it
-  private static void cutOff(NameRun run, String leader, boolean asleep) throws SkerryException {
-    try (NameRun.Latecomers latecomers = run.latecomers()) {
-      network.cutOff(leader);
-      if (asleep) {
-        cluster.pause(leader);
-      }
-      await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
-      run.awaitCalls(NameRun.CLIENTS * 10);
-      latecomers.ask();
-      if (asleep) {
-        cluster.resume(leader);
-      }
-    } finally {
-      network.heal();
-    }
+  /// The leader is asked when another one has committed, and only its lease keeps it from
+  /// answering.
+  private static void nap(NameRun run, String leader, NameRun.Latecomers latecomers)
+      throws InterruptedException {
+    Thread.sleep(NAP); // how long the fault lasts
+    cluster.resume(leader);
+    run.awaitCalls(NameRun.CLIENTS * 2);
+    latecomers.ask();
+    awaitOtherLeader(leader);
+  }
+
+  /// The leader wakes up with questions in its sockets when the others have gone on without it.
+  private static void sleep(NameRun run, String leader, NameRun.Latecomers latecomers) {
+    awaitOtherLeader(leader);
+    run.awaitCalls(NameRun.CLIENTS * 10);
+    latecomers.ask();
+    cluster.resume(leader);
+  }
+
+  private static void awaitOtherLeader(String leader) {
+    await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
   }
 }

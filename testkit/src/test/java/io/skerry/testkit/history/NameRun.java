@@ -39,6 +39,10 @@ final class NameRun {
   private static final int FAULTS = Integer.getInteger("history.faults", 3);
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final int MINUTES_MAX = 15;
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  /// Of each latecomer. One old answer may happen to be true.
+  private static final int QUESTIONS = 5;
 
   /// What clients do.
   ///
@@ -135,17 +139,25 @@ final class NameRun {
       }
     }
 
-    /// Lets each ask once, and returns when their questions are on their way.
+    /// Lets each ask, and returns when their first questions are on their way.
     void ask() {
       int at = Math.min(next.get(), mix.operations()) / mix.inDirectory();
       for (int i = 0; i < CLIENTS; i++) {
         NameClient client =
             new NameClient(CLIENTS + i, clients.get(i).files(), new SplittableRandom(i), 0);
-        asking.add(
-            Thread.ofPlatform()
-                .start(() -> client.act(directory(at)).ifPresent(e -> add(histories.get(at), e))));
+        asking.add(Thread.ofPlatform().start(() -> ask(client, at)));
       }
       await().until(() -> asking.stream().allMatch(Latecomers::waits));
+    }
+
+    private void ask(NameClient client, int at) {
+      for (int i = 0; i < QUESTIONS; i++) {
+        Optional<Event<NameOperation, NameResult>> event = client.act(directory(at));
+        if (event.isEmpty()) {
+          return;
+        }
+        add(histories.get(at), event.get());
+      }
     }
 
     private static boolean waits(Thread thread) {
@@ -243,7 +255,10 @@ final class NameRun {
   }
 
   private void awaitBegun(int calls) {
-    await().atMost(Duration.ofMinutes(MINUTES_MAX)).until(() -> next.get() >= calls);
+    await()
+        .atMost(Duration.ofMinutes(MINUTES_MAX))
+        .pollInterval(POLL)
+        .until(() -> next.get() >= calls);
   }
 
   private void keep(

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /// The data of a storage node that does not run, to look at and to tamper with, by the node's own
 /// classes.
-final class StoppedNode implements AutoCloseable {
+public final class StoppedNode implements AutoCloseable {
   private static final int BLOCK_BYTES = 4 * 1024;
   private static final int ROWS_MAX = 10_000;
   private static final int GROUPS = 8;
@@ -104,7 +104,7 @@ final class StoppedNode implements AutoCloseable {
   }
 
   /// Flips a byte in the midst of each large file of a node that does not run, the largest first.
-  static void flipBytes(LocalCluster cluster, String name, int filesMax) throws Exception {
+  public static void flipBytes(LocalCluster cluster, String name, int filesMax) throws Exception {
     open(cluster, name).close(); // what was in the log only is in such files then
     Path chunks = cluster.server(name).directory().resolve("data/chunks");
     List<Path> tables;
