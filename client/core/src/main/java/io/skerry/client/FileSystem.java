@@ -11,7 +11,6 @@ import io.skerry.client.metadata.CloneCalls;
 import io.skerry.client.metadata.FeedCalls;
 import io.skerry.client.metadata.MetadataCalls;
 import io.skerry.client.metadata.NamespaceCalls;
-import io.skerry.client.metadata.NamespaceCalls.Page;
 import io.skerry.client.metadata.QuotaCalls;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.metadata.StartInode;
@@ -70,9 +69,7 @@ public final class FileSystem {
 
   public FileStatus stat(String path, Links links) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    return parsed.isTop()
-        ? names.top(admin.policies().namespaces().size())
-        : names.stat(parsed, links);
+    return parsed.isTop() ? new TopDirectory(names, admin).stat() : names.stat(parsed, links);
   }
 
   /// The attributes of a file, directory or link, and how long they may be given again by somebody
@@ -133,7 +130,7 @@ public final class FileSystem {
   public DirectoryListing list(String path) throws SkerryException {
     RemotePath directory = RemotePath.parse(path);
     if (directory.isTop()) {
-      return new DirectoryListing(namespaces(), after -> new Page(List.of(), false, after));
+      return new TopDirectory(names, admin).list();
     }
     return new DirectoryListing(names.list(directory, ""), after -> names.list(directory, after));
   }
@@ -143,21 +140,6 @@ public final class FileSystem {
   public DirectoryListing listNames(String path) throws SkerryException {
     RemotePath directory = settable(path);
     return new DirectoryListing(names.names(directory, ""), after -> names.names(directory, after));
-  }
-
-  /// Those that the caller may enter.
-  private Page namespaces() throws SkerryException {
-    List<FileStatus> roots = new ArrayList<>();
-    for (NamespaceStatus namespace : admin.policies().namespaces()) {
-      try {
-        roots.add(names.stat(new RemotePath(namespace.name(), List.of())));
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
-          throw e;
-        }
-      }
-    }
-    return new Page(roots, false, "");
   }
 
   /// Makes one directory in an existing one.
