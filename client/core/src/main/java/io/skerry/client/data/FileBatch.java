@@ -81,6 +81,7 @@ public final class FileBatch {
     private Optional<SkerryException> failure = Optional.empty();
 
     WriteHandle take(RemotePath path, int left) throws SkerryException {
+      ready.removeIf(handle -> !context.prepared().usable(path, handle));
       if (ready.isEmpty() && failure.isEmpty()) {
         try {
           int files = Math.min(left, BatchWriters.FILES);

@@ -33,7 +33,7 @@ public final class PreparedFiles {
     synchronized (batches) {
       while (!batches.ready.isEmpty()) {
         WriteHandle handle = batches.ready.remove();
-        if (handle.chunks().stream().allMatch(chunk -> usable(path, chunk))) {
+        if (usable(path, handle)) {
           return handle;
         }
         batches.next = 1; // files are made too seldom for more
@@ -44,8 +44,9 @@ public final class PreparedFiles {
     }
   }
 
-  private boolean usable(RemotePath path, PlacedChunk chunk) {
-    return chunk.usable() && calls.lives(path, chunk);
+  /// Whether its grants and its session still last.
+  boolean usable(RemotePath path, WriteHandle handle) {
+    return handle.chunks().stream().allMatch(chunk -> chunk.usable() && calls.lives(path, chunk));
   }
 
   /// The session that had them is over.

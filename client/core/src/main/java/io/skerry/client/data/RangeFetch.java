@@ -30,6 +30,8 @@ final class RangeFetch {
   /// From one of them.
   private final List<BlockRun> kept;
 
+  private final boolean inMemory;
+
   private final List<String> failures = new ArrayList<>();
   private volatile ReadRace race;
   private volatile boolean cancelled;
@@ -45,9 +47,11 @@ final class RangeFetch {
     this.cache = stored ? context.kept() : Optional.empty();
     this.memory = stored ? memory : Optional.empty();
     this.request = range.extent().isPresent() ? range.request() : NOBODY;
+    Optional<List<BlockRun>> remembered =
+        this.memory.flatMap(it -> it.read(range, request.firstBlock()));
+    this.inMemory = remembered.isPresent();
     this.kept =
-        this.memory
-            .flatMap(it -> it.read(range, request.firstBlock()))
+        remembered
             .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
             .orElse(List.of());
     this.race = ReadRace.start(kept.isEmpty() ? request : NOBODY, nodes);
@@ -220,8 +224,11 @@ final class RangeFetch {
     if (expected != end) {
       return Optional.empty();
     }
-    if (!frames.equals(kept)) {
+    boolean fetched = !frames.equals(kept);
+    if (fetched) {
       cache.ifPresent(it -> it.keep(place(), sealed));
+    }
+    if (fetched || !inMemory) {
       memory.ifPresent(it -> it.keep(range, sealed));
     }
     return Optional.of(plain);

@@ -228,6 +228,11 @@ public final class LeaseBook {
     return published;
   }
 
+  /// As leader of this term: the same, or 0 once a later term has begun, whose log may be another.
+  public synchronized long publishedIn(long inTerm) {
+    return inTerm == term ? published : 0;
+  }
+
   private void enter(long newTerm) {
     if (newTerm > term) {
       term = newTerm;

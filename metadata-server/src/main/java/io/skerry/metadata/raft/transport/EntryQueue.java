@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /// Log entries for one peer. While no commit waits for the peer it gets one message in each
 /// interval, with all that has come meanwhile: so it wakes and syncs once for many entries (ADR
@@ -20,6 +21,7 @@ final class EntryQueue {
   private final Line line;
   private final BiConsumer<Duration, Runnable> timer;
   private final LongSupplier nanoClock;
+  private final LongUnaryOperator committed;
   private final List<Append> held = new ArrayList<>();
   private long heldBytes;
   private long sentNanos;
@@ -33,7 +35,13 @@ final class EntryQueue {
   }
 
   /// @param timer runs a task after a time, on another thread
-  EntryQueue(Line line, BiConsumer<Duration, Runnable> timer, LongSupplier nanoClock) {
+  /// @param committed gives for a term an index that its leader knows to be committed
+  EntryQueue(
+      Line line,
+      BiConsumer<Duration, Runnable> timer,
+      LongSupplier nanoClock,
+      LongUnaryOperator committed) {
+    this.committed = committed;
     this.line = line;
     this.timer = timer;
     this.nanoClock = nanoClock;
@@ -72,7 +80,7 @@ final class EntryQueue {
   }
 
   private void flush() {
-    Append all = held.size() == 1 ? held.getFirst() : joined();
+    Append all = joined();
     held.clear();
     heldBytes = 0;
     sentNanos = nanoClock.getAsLong();
@@ -83,7 +91,8 @@ final class EntryQueue {
     }
   }
 
-  /// The message that Raft would have made, had all these entries come at once.
+  /// The message that Raft would have made, had all these entries come at once. It tells what is
+  /// committed by now: a read that waits at the peer would learn that from the next heartbeat only.
   private Append joined() {
     AppendEntriesRequest.Builder request = held.getFirst().request().toBuilder();
     List<OneAnswer> answers = new ArrayList<>(held.getFirst().answers());
@@ -94,6 +103,8 @@ final class EntryQueue {
           .setCommittedIndex(next.request().getCommittedIndex());
       answers.addAll(next.answers());
     }
+    request.setCommittedIndex(
+        Math.max(request.getCommittedIndex(), committed.applyAsLong(request.getTerm())));
     return new Append(request.build(), answers, held.getLast().timeoutMillis());
   }
 }

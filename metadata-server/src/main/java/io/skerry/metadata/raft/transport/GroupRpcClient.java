@@ -205,7 +205,10 @@ final class GroupRpcClient implements RpcClient {
 
   private EntryQueue queue(Endpoint peer) {
     return new EntryQueue(
-        append -> stream(new Lane(peer, false), append), transport()::later, System::nanoTime);
+        append -> stream(new Lane(peer, false), append),
+        transport()::later,
+        System::nanoTime,
+        lease()::publishedIn);
   }
 
   /// How a request for a vote is sent, if it may be.

@@ -21,9 +21,10 @@ class EntryQueueTest {
   private final List<Append> sent = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
   private long now;
+  private long committed;
   private boolean cut;
   private final EntryQueue queue =
-      new EntryQueue(this::send, (_, task) -> timers.add(task), () -> now);
+      new EntryQueue(this::send, (_, task) -> timers.add(task), () -> now, _ -> committed);
 
   @BeforeEach
   void theFirstEntryGoesAtOnce() {
@@ -48,6 +49,15 @@ class EntryQueueTest {
     assertEquals(
         List.of(second.answers().getFirst(), third.answers().getFirst()),
         sent.getFirst().answers());
+  }
+
+  @Test
+  void whatHasWaitedTellsWhatWasCommittedMeanwhile() {
+    queue.add(append(TERM, 2, "b"), true);
+    committed = 2;
+    timers.forEach(Runnable::run);
+
+    assertEquals(2, sent.getFirst().request().getCommittedIndex());
   }
 
   @Test
