@@ -20,12 +20,14 @@ import java.util.TreeSet;
 /// @param epoch of the placement group, as of then
 record Expectation(ChunkDigest digest, List<ChunkId> except, long removals, int epoch) {
   /// Of everything that was ever given out; nothing if too much is unsettled.
-  static Optional<Expectation> whole(Picture now, int node, int pg, NavigableSet<ChunkId> kept) {
-    if (now.book().unsettled(pg, node) > Question.EXCEPT_MAX) {
+  static Optional<Expectation> whole(
+      Picture now, int node, int pg, NavigableSet<ChunkId> kept, int exceptMax) {
+    if (now.book().unsettled(pg, node) > exceptMax) {
       return Optional.empty();
     }
-    List<ChunkId> except = unsettled(now, node, pg, new Range(Question.FIRST, now.bound()), kept);
-    if (except.size() > Question.EXCEPT_MAX) {
+    List<ChunkId> except =
+        unsettled(now, node, pg, new Range(Question.FIRST, now.bound(), exceptMax), kept);
+    if (except.size() > exceptMax) {
       return Optional.empty();
     }
     ChunkDigest digest = ChunkDigest.EMPTY;
@@ -47,8 +49,8 @@ record Expectation(ChunkDigest digest, List<ChunkId> except, long removals, int 
     return !now.book().removals().deletableAfter(pg, removals) && epoch == now.epoch(pg);
   }
 
-  /// Ids from one to before another.
-  record Range(ChunkId from, ChunkId to) {}
+  /// Ids from one to before another, of which a question may leave out so many.
+  record Range(ChunkId from, ChunkId to, int exceptMax) {}
 
   /// Ids in a range that count neither way, in order; one more than a question takes if there are
   /// more.
@@ -56,7 +58,7 @@ record Expectation(ChunkDigest digest, List<ChunkId> except, long removals, int 
       Picture now, int node, int pg, Range range, NavigableSet<ChunkId> kept) {
     ChunkId from = range.from();
     ChunkId to = range.to();
-    int max = Question.EXCEPT_MAX + 1;
+    int max = range.exceptMax() + 1;
     TreeSet<ChunkId> ids = new TreeSet<>(kept.subSet(from, to));
     ids.addAll(now.book().unsettled(pg, node, from, to, max));
     now.rows().scan(Debt.from(node, pg, from), max).stream()

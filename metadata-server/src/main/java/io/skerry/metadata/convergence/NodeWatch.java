@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +25,12 @@ public final class NodeWatch {
 
   /// Ids that these leave out together.
   private static final int EXCEPT_MAX = 8_192;
+
+  /// A node gets one large question in so much time.
+  private static final long LARGE_PAUSE_NANOS = 1_000_000_000L;
+
+  /// No more of the time between two heartbeats counts as time in which the node was there.
+  private static final long SILENCE_NANOS_MAX = 30_000_000_000L;
 
   /// Divergences that are searched at the same time.
   private static final int SEARCHES_MAX = 4;
@@ -41,6 +48,9 @@ public final class NodeWatch {
   private final List<Waiting> waiting = new ArrayList<>();
   private SortedSet<Integer> held = new TreeSet<>();
   private int next;
+  private int nextLarge;
+  private long largeWaitedNanos;
+  private OptionalLong askedAtNanos = OptionalLong.empty();
   private long compared;
   private Optional<String> nonsense = Optional.empty();
 
@@ -113,11 +123,12 @@ public final class NodeWatch {
   public List<Question> ask(Picture now, long nowNanos) {
     List<Long> open = waiting.stream().map(one -> one.answer().number()).toList();
     asked.keySet().retainAll(open);
-    List<Pair> busy = List.copyOf(asked.values());
+    List<Pair> busy = new ArrayList<>(asked.values());
     TreeSet<Integer> wanted = new TreeSet<>(now.fullOf(node));
     held.stream().filter(pg -> now.role(node, pg) == Picture.Role.STRANGER).forEach(wanted::add);
     pairs.keySet().removeIf(pg -> !wanted.contains(pg));
     wanted.forEach(pg -> pairs.computeIfAbsent(pg, id -> new Pair(node, id)));
+    passTime(nowNanos);
     if (now.book().leftOut(node)) {
       return List.of();
     }
@@ -129,17 +140,49 @@ public final class NodeWatch {
         }
       }
     }
-    askWhole(now, busy, questions);
+    askWhole(now, busy, EXCEPT_MAX - askLarge(now, busy, questions), questions);
     return questions;
   }
 
+  private void passTime(long nowNanos) {
+    long nanos = Math.min(nowNanos - askedAtNanos.orElse(nowNanos), SILENCE_NANOS_MAX);
+    askedAtNanos = OptionalLong.of(nowNanos);
+    largeWaitedNanos += nanos;
+    pairs.values().forEach(pair -> pair.passTime(nanos));
+  }
+
+  /// Placement groups in which much is deleted take turns, now and then.
+  ///
+  /// @param busy takes the one that is asked
+  /// @return ids that the question leaves out
+  private int askLarge(Picture now, List<Pair> busy, List<Question> questions) {
+    if (largeWaitedNanos < LARGE_PAUSE_NANOS) {
+      return 0;
+    }
+    for (Pair pair : round(nextLarge)) {
+      if (pair.crowded() && !busy.contains(pair)) {
+        largeWaitedNanos = 0;
+        nextLarge = pair.pg() + 1;
+        busy.add(pair);
+        Optional<Question> question = pair.askLarge(now, numbers.getAsLong());
+        add(pair, question, questions);
+        return question.map(it -> it.except().size()).orElse(0);
+      }
+    }
+    return 0;
+  }
+
+  private List<Pair> round(int first) {
+    List<Pair> round = new ArrayList<>(pairs.tailMap(first, true).values());
+    round.addAll(pairs.headMap(first, false).values());
+    return round;
+  }
+
   /// As many as fit, beginning where the last heartbeat ended.
-  private void askWhole(Picture now, List<Pair> busy, List<Question> questions) {
-    List<Pair> round = new ArrayList<>(pairs.tailMap(next, true).values());
-    round.addAll(pairs.headMap(next, false).values());
+  private void askWhole(Picture now, List<Pair> busy, int exceptMax, List<Question> questions) {
     int left = QUESTIONS_MAX;
-    int except = EXCEPT_MAX;
-    for (Pair pair : round) {
+    int except = exceptMax;
+    for (Pair pair : round(next)) {
       next = pair.pg();
       if (left == 0 || except <= 0) {
         return;
@@ -197,8 +240,13 @@ public final class NodeWatch {
     for (Pair pair : pairs.values()) {
       Optional<Divergence> known = now.rows().get(Divergence.key(pair.pg(), node));
       Optional<Pair.Verdict> verdict = pair.verdict();
-      if (verdict.isPresent() && verdict.get().well()) {
-        known.filter(row -> !now.book().leftOut(node)).ifPresent(row -> gone.add(row.key()));
+      boolean overdue = pair.overdue() && now.role(node, pair.pg()) == Picture.Role.FULL;
+      if (overdue && known.isEmpty() && verdict.filter(it -> !it.well()).isEmpty()) {
+        found.add(Divergence.uncompared(pair.pg(), node, nowMillis));
+      } else if (verdict.isPresent() && verdict.get().well()) {
+        known
+            .filter(row -> !overdue && !now.book().leftOut(node))
+            .ifPresent(row -> gone.add(row.key()));
       } else if (verdict.isPresent()) {
         long since = known.map(Divergence::sinceMillis).orElse(nowMillis);
         Divergence row = verdict.get().row(pair.pg(), node, since);

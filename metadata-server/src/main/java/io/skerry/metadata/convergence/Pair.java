@@ -19,12 +19,17 @@ final class Pair {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int PAUSE_SECONDS_MAX = 600;
 
+  /// A pair that has not been compared for so long is named.
+  private static final long OVERDUE_NANOS = 300 * NANOS_PER_SECOND;
+
   private final int node;
   private final int pg;
   private final NavigableSet<ChunkId> kept = new TreeSet<>();
   private Optional<Asked> asked = Optional.empty();
   private Optional<Search> search = Optional.empty();
   private boolean compared;
+  private boolean crowded;
+  private long waitedNanos;
   private int differing;
   private int searches;
   private long searchFromNanos;
@@ -44,12 +49,37 @@ final class Pair {
     return differing >= DIFFERING;
   }
 
+  /// Whether too much was unsettled for the last usual question.
+  boolean crowded() {
+    return crowded;
+  }
+
+  /// Time has passed in which the node was there.
+  void passTime(long nanos) {
+    waitedNanos += nanos;
+  }
+
+  boolean overdue() {
+    return waitedNanos >= OVERDUE_NANOS;
+  }
+
   /// The question about everything, unless too much of it is unsettled now.
   Optional<Question> ask(Picture now, long number) {
+    Optional<Question> question = ask(now, number, Question.EXCEPT_MAX);
+    crowded = question.isEmpty();
+    return question;
+  }
+
+  /// The same with room for more that is unsettled.
+  Optional<Question> askLarge(Picture now, long number) {
+    return ask(now, number, Question.LARGE_EXCEPT_MAX);
+  }
+
+  private Optional<Question> ask(Picture now, long number, int exceptMax) {
     if (now.olderMayGo()) {
       kept.removeIf(id -> older(now, id));
     }
-    Optional<Expectation> expected = Expectation.whole(now, node, pg, kept);
+    Optional<Expectation> expected = Expectation.whole(now, node, pg, kept, exceptMax);
     asked = expected.map(it -> new Asked(number, it));
     return expected.map(
         it -> new Question(number, pg, Question.FIRST, now.bound(), true, false, it.except()));
@@ -92,19 +122,24 @@ final class Pair {
   private void compare(Picture now, Expectation expected, Answer answer) {
     if (answer.digest().equals(expected.digest())) {
       compared = true;
+      waitedNanos = 0;
       differing = 0;
       searches = 0;
       search = Optional.empty();
     } else if (expected.stillHolds(now, pg)) {
-      compared = true;
-      differing++;
+      differ();
     }
+  }
+
+  private void differ() {
+    compared = true;
+    waitedNanos = 0;
+    differing++;
   }
 
   /// It says what cannot be; that is no agreement.
   void nonsense() {
-    compared = true;
-    differing++;
+    differ();
     asked = Optional.empty();
   }
 

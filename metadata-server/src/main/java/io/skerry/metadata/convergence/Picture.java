@@ -3,6 +3,7 @@ package io.skerry.metadata.convergence;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
@@ -48,6 +49,14 @@ public record Picture(
         .filter(row -> rows.get(row.key()).isEmpty())
         .limit(max)
         .toList();
+  }
+
+  /// How many of so many rows say that a node which is up is not compared.
+  public long notedUncompared(int max) {
+    return rows.scan(Divergence.all(), max).stream()
+        .filter(Divergence::isUncompared)
+        .filter(row -> rows.get(Node.key(row.node())).filter(Node::up).isPresent())
+        .count();
   }
 
   /// Whether chunks of older incarnations may be deleted that no row knows.

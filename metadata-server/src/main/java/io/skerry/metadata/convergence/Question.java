@@ -22,6 +22,9 @@ public record Question(
   /// Ids that one question leaves out.
   public static final int EXCEPT_MAX = 1_024;
 
+  /// The same for a large one, which costs both sides more and is rare.
+  static final int LARGE_EXCEPT_MAX = 8_192;
+
   /// No id comes before it.
   static final ChunkId FIRST = new ChunkId(0, 0);
 

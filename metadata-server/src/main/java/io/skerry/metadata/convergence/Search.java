@@ -85,7 +85,8 @@ final class Search {
       }
     }
     List<ChunkId> except =
-        Expectation.unsettled(now, node, pg, new Expectation.Range(from, to), kept);
+        Expectation.unsettled(
+            now, node, pg, new Expectation.Range(from, to, Question.EXCEPT_MAX), kept);
     if (except.size() > Question.EXCEPT_MAX) {
       to = except.get(Question.EXCEPT_MAX);
       except = except.subList(0, Question.EXCEPT_MAX);

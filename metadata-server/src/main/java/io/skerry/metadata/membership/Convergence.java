@@ -264,6 +264,12 @@ public final class Convergence implements AutoCloseable {
     return watches.values().stream().mapToLong(NodeWatch::divergent).sum();
   }
 
+  /// Pairs of a placement group and a node that is up which are noted as not compared; 0 unless
+  /// this server leads.
+  public synchronized long uncompared() {
+    return picture.map(now -> now.notedUncompared(ROWS_NOTED_MAX)).orElse(0L);
+  }
+
   /// Answers of nodes that were compared since the server started.
   public synchronized long compared() {
     return compared;

@@ -95,9 +95,10 @@ final class DivergenceReport {
               "storage node " + node,
               "its copies are not compared in %d placement groups, so a loss would not show: %s"
                   .formatted(uncompared.size(), named(uncompared)),
-              "too many chunks are being deleted or written; it is compared when they are fewer",
-              "if it stays so: see that reclaim is not paused (skerry job list), and restart"
-                  + " clients that have been writing for very long"));
+              "it is compared as soon as it answers and not too many of its chunks are being"
+                  + " deleted, written or fetched",
+              "if it stays so: see that reclaim and repair are not paused (skerry job list), look"
+                  + " into the node's log, and restart clients that have been writing for very long"));
     }
     if (kept > 0) {
       problems.add(

@@ -14,7 +14,7 @@ public record Divergence(
   /// Chunks that may be kept; more are shown as a divergence that stays.
   public static final int KEPT_MAX = 1_024;
 
-  /// Of a node of which nothing is known, because it is not asked.
+  /// Of a node of which nothing is known, because it is not asked or does not answer.
   public static Divergence uncompared(int pg, int node, long sinceMillis) {
     return new Divergence(pg, node, sinceMillis, false, 0, 0);
   }

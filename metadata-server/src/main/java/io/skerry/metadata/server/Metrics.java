@@ -191,6 +191,10 @@ final class Metrics implements AutoCloseable {
             "Placement groups on storage nodes that differ from the metadata; at the leader")
         .tags(tags)
         .register(registry);
+    Gauge.builder("skerry.uncompared", one, Convergence::uncompared)
+        .description("Placement groups on storage nodes not compared for long; at the leader")
+        .tags(tags)
+        .register(registry);
     count("skerry.digests.compared", "Digests of storage nodes compared", tags, one::compared);
   }
 

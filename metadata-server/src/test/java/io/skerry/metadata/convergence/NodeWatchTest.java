@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.Change;
@@ -26,22 +27,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// P9 beside deletions. Node 1 is a member of one placement group, which has ten chunks; the book
-/// has room for twenty ids.
+/// has room for twenty ids, unless a test takes another.
 class NodeWatchTest {
   private static final int PG = 1;
   private static final int NODE = 1;
   private static final int LOST = 4;
   private static final long GRACE_ENDS = 60_000;
+  private static final long SECOND = 1_000_000_000L;
 
   private final MemoryStore scene = new Scene().store();
   private final Overlay state = new Overlay(scene);
-  private final ChunkBook book = new ChunkBook(20);
   private final NodeWatch watch = new NodeWatch(NODE, new AtomicLong()::incrementAndGet);
+  private ChunkBook book = new ChunkBook(20);
   private MemoryStore before = new MemoryStore();
 
   @BeforeEach
   void write() {
-    state.put(new Counter(Counter.Kind.CHUNK, 0, 1_000));
+    state.put(new Counter(Counter.Kind.CHUNK, 0, 100_000));
     for (int i = 1; i <= 10; i++) {
       state.put(new Chunk(chunk(i), 1, PG, 1, 1, 9, 0, 9, 0, Optional.empty(), Optional.empty()));
     }
@@ -66,7 +68,7 @@ class NodeWatchTest {
         Stream.concat(before.rows().stream(), now.rows().stream())
             .<RowKey<?>>map(Row::key)
             .toList();
-    var _ = book.step(before, now, keys, 1_000);
+    var _ = book.step(before, now, keys, 100_000);
     before = now;
     return Picture.of(now, book, 2, 1).orElseThrow();
   }
@@ -87,6 +89,76 @@ class NodeWatchTest {
     answerWhileDeleting(1, 1_000);
     answerWhileDeleting(2, 2_000);
     assertEquals(1, watch.divergent());
+  }
+
+  /// The node says that it has nothing, whatever it is asked.
+  private List<Question> answerNothing(Picture now, long nowNanos) {
+    List<Question> questions = watch.ask(now, nowNanos);
+    List<Answer> answers =
+        questions.stream()
+            .map(it -> new Answer(it.number(), ChunkDigest.EMPTY, List.of(), Optional.empty()))
+            .toList();
+    watch.heard(List.of(), answers, 2);
+    var _ = watch.judge(now, nowNanos);
+    return questions;
+  }
+
+  @Test
+  void groupsWithThousandsOfDeletionsAreComparedInTurnOneASecond() {
+    book = new ChunkBook();
+    state.put(new PlacementGroup(2, 1, List.of(1, 2, 3)));
+    discard(100, 6_000, NODE);
+    for (int i = 6_000; i < 12_000; i++) {
+      state.put(new Garbage(chunk(i), 2, GRACE_ENDS, List.of(NODE)));
+    }
+    Picture now = picture();
+    List<Integer> asked = new ArrayList<>();
+    for (long nanos = 0; nanos <= 3 * SECOND; nanos += SECOND / 10) {
+      answerNothing(now, nanos).stream().filter(Question::whole).forEach(it -> asked.add(it.pg()));
+    }
+    assertEquals(List.of(PG, 2, PG), asked);
+    assertEquals(1, watch.divergent());
+  }
+
+  @Test
+  void aGroupThatIsNotComparedForFiveMinutesIsNotedUntilItIs() {
+    book = new ChunkBook();
+    discard(1, 11, NODE);
+    assertEquals(1, answerNothing(picture(), 0).size());
+    discard(100, 9_000, NODE);
+    Picture now = picture();
+    for (int seconds = 10; seconds <= 300; seconds += 10) {
+      assertEquals(List.of(), noted(now));
+      assertEquals(List.of(), answerNothing(now, seconds * SECOND));
+    }
+    assertEquals(List.of(Divergence.uncompared(PG, NODE, 0)), noted(now));
+    noted(now).forEach(state::put);
+    assertEquals(1, picture().notedUncompared(10));
+    assertEquals(List.of(), over());
+
+    for (int i = 100; i < 9_000; i++) {
+      state.delete(Garbage.key(chunk(i)));
+    }
+    assertEquals(1, answerNothing(picture(), 310 * SECOND).size());
+    assertEquals(List.of(Divergence.key(PG, NODE)), over());
+  }
+
+  @Test
+  void aNodeThatDoesNotAnswerIsNotedButNotForTheTimeThatItWasAway() {
+    Picture now = picture();
+    long hour = 3_600 * SECOND;
+    assertFalse(watch.ask(now, 0).isEmpty());
+    for (int seconds = 0; seconds <= 270; seconds += 10) {
+      assertEquals(List.of(), noted(now));
+      assertFalse(watch.ask(now, hour + seconds * SECOND).isEmpty());
+    }
+    assertEquals(List.of(Divergence.uncompared(PG, NODE, 0)), noted(now));
+  }
+
+  private List<Divergence> noted(Picture now) {
+    List<Divergence> found = new ArrayList<>();
+    watch.note(now, 0, found, new ArrayList<>());
+    return found;
   }
 
   @Test
