@@ -25,6 +25,9 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) i
     if (job == Job.RECOUNT) {
       FormatLevels.require(state, FormatLevel.THIRD, "This job");
     }
+    if (job == Job.COMPARE) {
+      FormatLevels.require(state, FormatLevel.FOURTH, "This job");
+    }
     if (pause.isZero()) {
       state.delete(JobPause.key(job));
     } else {

@@ -10,6 +10,7 @@ import io.skerry.metadata.convergence.NodeWatch;
 import io.skerry.metadata.convergence.Picture;
 import io.skerry.metadata.convergence.Question;
 import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
@@ -42,7 +43,11 @@ public final class Convergence implements AutoCloseable {
   private static final int ROWS_NOTED_MAX = 10_000;
   private static final long REST_NANOS = 30_000_000_000L;
 
+  /// Time for every pair to be compared twice, when a pause is over and the rows are counted.
+  private static final long CATCH_UP_NANOS = 30_000_000_000L;
+
   private final GroupReplica replica;
+  private final RootDirectory directory;
   private final InstantSource clock;
   private final ChangedKeys changes = new ChangedKeys();
   private final ChunkBook book = new ChunkBook();
@@ -60,10 +65,16 @@ public final class Convergence implements AutoCloseable {
   private long restUntilNanos = System.nanoTime();
   private boolean closed;
 
+  /// Whether the rows have not been counted since a pause.
+  private boolean interrupted;
+
+  private volatile long caughtUpAtNanos = System.nanoTime();
+
   private record Decision(int node, Finding finding) {}
 
-  Convergence(GroupReplica replica, InstantSource clock) {
+  Convergence(GroupReplica replica, RootDirectory directory, InstantSource clock) {
     this.replica = replica;
+    this.directory = directory;
     this.clock = clock;
     replica.onApplying(this::applying);
   }
@@ -143,12 +154,16 @@ public final class Convergence implements AutoCloseable {
   /// Whether there is more to count.
   private synchronized boolean turn() {
     advance(ROWS);
+    interrupted = !closed && (paused() || (interrupted && replica.leading() && !book.counted()));
+    if (interrupted) {
+      caughtUpAtNanos = System.nanoTime() + CATCH_UP_NANOS;
+    }
     picture.ifPresent(now -> watches.forEach((node, watch) -> judge(node, watch, now)));
     return view.isPresent() && !book.counted();
   }
 
   private void advance(int rows) {
-    if (closed || !replica.leading() || System.nanoTime() - restUntilNanos < 0) {
+    if (closed || paused() || !replica.leading() || System.nanoTime() - restUntilNanos < 0) {
       rest();
       return;
     }
@@ -185,6 +200,16 @@ public final class Convergence implements AutoCloseable {
       LOG.atWarn().addKeyValue("group", group()).log("too much is unsettled to be compared");
       rest();
     }
+  }
+
+  private boolean paused() {
+    return directory.paused(Job.COMPARE);
+  }
+
+  /// Whether a loss may have gone unnoticed because of a pause. Then no copy of a living chunk is
+  /// to be given up on the word of others (P6).
+  public boolean behind() {
+    return paused() || System.nanoTime() - caughtUpAtNanos < 0;
   }
 
   /// Forgets everything.

@@ -10,8 +10,9 @@ public final class Convergences implements AutoCloseable {
 
   private final Map<Integer, Convergence> groups = new ConcurrentHashMap<>();
 
-  public Convergences(Groups replicas, InstantSource clock) {
-    replicas.prepareData(replica -> groups.put(replica.group(), new Convergence(replica, clock)));
+  public Convergences(Groups replicas, RootDirectory directory, InstantSource clock) {
+    replicas.prepareData(
+        replica -> groups.put(replica.group(), new Convergence(replica, directory, clock)));
   }
 
   /// Group 0 has no chunks.

@@ -98,7 +98,7 @@ final class DivergenceReport {
               "it is compared as soon as it answers and not too many of its chunks are being"
                   + " deleted, written or fetched",
               "if it stays so: see that reclaim and repair are not paused (skerry job list), look"
-                  + " into the node's log, and restart clients that have been writing for very long"));
+                  + " into the node's log, and restart clients that have been writing for long"));
     }
     if (kept > 0) {
       problems.add(

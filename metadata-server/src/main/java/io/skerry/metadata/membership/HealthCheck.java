@@ -97,7 +97,7 @@ public final class HealthCheck {
         .map(BackupReport::shortage)
         .ifPresent(problems::add);
     PauseReport pauses = PauseReport.of(directory);
-    pauses.problem().ifPresent(problems::add);
+    problems.addAll(pauses.problems());
     boolean writable = addPlacementProblems(rows, storage, problems) && led;
     List<Debt> debts = debts();
     addLacking(debts.stream().filter(debt -> !repair.moves(debt)).count(), problems);

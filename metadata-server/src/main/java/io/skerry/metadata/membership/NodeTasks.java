@@ -94,10 +94,19 @@ public final class NodeTasks {
     return due;
   }
 
+  /// Those of them that do not rely on what other nodes hold.
+  public static List<Garbage> ofDeadChunks(StateReader state, List<Garbage> deletes) {
+    return deletes.stream().filter(row -> living(state, row).isEmpty()).toList();
+  }
+
+  private static Optional<Chunk> living(StateReader state, Garbage row) {
+    return state.get(Chunk.key(row.chunk())).filter(chunk -> !chunk.inline());
+  }
+
   /// Whether a copy may go now (P6). Nobody needs those of a dead chunk. That enough others have a
   /// living one was seen when its row was written, which may be long ago.
   private static boolean mayGo(StateReader state, Garbage row, int node) {
-    Optional<Chunk> living = state.get(Chunk.key(row.chunk())).filter(chunk -> !chunk.inline());
+    Optional<Chunk> living = living(state, row);
     if (living.isEmpty()) {
       return true;
     }

@@ -4,14 +4,19 @@ import io.skerry.metadata.model.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /// Which background jobs an administrator has paused, for `health`. Without repair the next loss
-/// may be one too many, so that is a problem; the others can wait.
+/// may be one too many, and without comparing it would not show, so these are problems; the others
+/// can wait.
 ///
 /// @param left how much longer each of them rests
 record PauseReport(Map<Job, Duration> left) {
+  private static final Map<Job, String> MISSED =
+      Map.of(
+          Job.REPAIR, "missing copies are not made",
+          Job.COMPARE, "a loss would not show, and no copy that has moved is given up");
+
   static PauseReport of(RootDirectory directory) {
     Map<Job, Duration> left = new TreeMap<>();
     for (Job job : Job.values()) {
@@ -23,20 +28,23 @@ record PauseReport(Map<Job, Duration> left) {
     return new PauseReport(left);
   }
 
-  Optional<HealthCheck.Problem> problem() {
-    return Optional.ofNullable(left.get(Job.REPAIR))
+  List<HealthCheck.Problem> problems() {
+    return left.entrySet().stream()
+        .filter(entry -> MISSED.containsKey(entry.getKey()))
         .map(
-            pause ->
+            entry ->
                 new HealthCheck.Problem(
-                    "repair",
-                    "paused for %s more: missing copies are not made".formatted(words(pause)),
+                    entry.getKey().word(),
+                    "paused for %s more: %s"
+                        .formatted(words(entry.getValue()), MISSED.get(entry.getKey())),
                     "",
-                    "let it go on as soon as you can: skerry job resume repair"));
+                    "let it go on as soon as you can: skerry job resume " + entry.getKey().word()))
+        .toList();
   }
 
   List<String> activities() {
     return left.entrySet().stream()
-        .filter(entry -> entry.getKey() != Job.REPAIR)
+        .filter(entry -> !MISSED.containsKey(entry.getKey()))
         .map(
             entry ->
                 "%s is paused for %s more; skerry job resume %s"

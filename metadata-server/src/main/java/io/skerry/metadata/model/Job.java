@@ -12,7 +12,8 @@ public enum Job {
   COMPACTION(4, "compaction", "puts files together that lie in many pieces"),
   CODING(5, "coding", "turns old copies into fragments where a namespace wants it"),
   RECLAIM(6, "reclaim", "gives back the room of what was deleted"),
-  RECOUNT(7, "recount", "counts what large directories hold that have got their first quota");
+  RECOUNT(7, "recount", "counts what large directories hold that have got their first quota"),
+  COMPARE(8, "compare", "compares storage nodes with the metadata and puts right what differs");
 
   private final int number;
   private final String word;

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.metadata.membership.Convergence;
+import io.skerry.metadata.membership.Convergences;
 import io.skerry.metadata.membership.NodeTasks;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Chunk;
@@ -33,14 +35,21 @@ final class Instructions {
   private final Mutations mutations;
   private final Grants grants;
   private final String cluster;
+  private final Convergences convergences;
   private final Map<Integer, NodeTasks> tasks = new ConcurrentHashMap<>();
 
   /// @param cluster name that the nodes have in their certificates
-  Instructions(Access access, Mutations mutations, Grants grants, String cluster) {
+  Instructions(
+      Access access,
+      Mutations mutations,
+      Grants grants,
+      String cluster,
+      Convergences convergences) {
     this.access = access;
     this.mutations = mutations;
     this.grants = grants;
     this.cluster = cluster;
+    this.convergences = convergences;
   }
 
   /// What the node shall do now.
@@ -51,6 +60,9 @@ final class Instructions {
         access.paused(Job.RECLAIM)
             ? List.of()
             : own.deletes(view, node.id(), mutations.nowMillis(), replica.holds()::kept);
+    if (convergences.group(replica.group()).filter(Convergence::behind).isPresent()) {
+      deletes = NodeTasks.ofDeadChunks(view, deletes);
+    }
     List<NodeTasks.Fetch> fetches =
         access.paused(Job.REPAIR) ? List.of() : own.fetches(view, node.id());
     GroupHeartbeatReply.Builder reply =

@@ -89,7 +89,8 @@ public final class MembershipHandlers
     this.peers = new PeerCalls(access, mutations, leader);
     this.certificates = new ServerCertificates(calls, keys);
     this.damage = new DamageReports(calls, mutations);
-    this.instructions = new Instructions(access, mutations, grants, leader.cluster());
+    this.instructions =
+        new Instructions(access, mutations, grants, leader.cluster(), leader.convergences());
   }
 
   @Override

@@ -259,7 +259,7 @@ public final class MetadataServer implements AutoCloseable {
     RootDirectory directory = started.directory();
     Peers peers = new Peers(FoundingPeers.of(config), directory);
     peers.follow(groups.root());
-    Convergences convergences = keep(new Convergences(groups, clock));
+    Convergences convergences = keep(new Convergences(groups, directory, clock));
     RowScrub scrub = RowScrub.of(groups, directory);
     NodeLedger ledger = ledger(groups.root(), peers, directory);
     return new Watch(groups, directory, ledger, peers, convergences, scrub);

@@ -63,6 +63,16 @@ class NodeTasksTest {
   }
 
   @Test
+  void aSurplusCopyIsNotOneOfADeadChunk() {
+    Overlay state = new Overlay(store);
+    Chunk living = LoneChunks.of(9, 1, 100);
+    state.put(living);
+    Garbage dead = store.get(Garbage.key(FREE)).orElseThrow();
+    Garbage surplus = new Garbage(living.id(), 1, NOT_BEFORE, List.of(3));
+    assertEquals(List.of(dead), NodeTasks.ofDeadChunks(state, List.of(surplus, dead)));
+  }
+
+  @Test
   void aCopyIsFetchedAtTheOwnSiteFirst() {
     Scene scene = new Scene();
     long session = scene.session(Scene.ALICE);

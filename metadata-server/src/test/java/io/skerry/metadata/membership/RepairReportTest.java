@@ -8,6 +8,7 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -18,6 +19,7 @@ import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +107,15 @@ class RepairReportTest {
     assertTrue(facts.differingBeside(1, shared));
     assertFalse(facts.differingBeside(2, shared));
     assertEquals(1, facts.owedBeside(1, shared, 10).size());
+  }
+
+  @Test
+  void aPauseOfComparingIsAProblemAndOneOfTheScrubIsNot() {
+    Duration hour = Duration.ofHours(1);
+    PauseReport report = new PauseReport(Map.of(Job.COMPARE, hour, Job.SCRUB, hour));
+    assertEquals(
+        List.of("compare"), report.problems().stream().map(HealthCheck.Problem::subject).toList());
+    assertEquals(1, report.activities().size());
   }
 
   @Test

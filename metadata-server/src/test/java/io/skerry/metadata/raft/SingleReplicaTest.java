@@ -2,31 +2,54 @@ package io.skerry.metadata.raft;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.AdoptRoot;
+import io.skerry.metadata.command.Bootstrap;
 import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.PauseJob;
 import io.skerry.metadata.command.RequestKey;
+import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.membership.Convergence;
+import io.skerry.metadata.membership.Convergences;
 import io.skerry.metadata.membership.Groups;
+import io.skerry.metadata.membership.Housekeeping;
+import io.skerry.metadata.membership.LeaderDuties;
+import io.skerry.metadata.membership.RootDirectory;
+import io.skerry.metadata.membership.SessionLeases;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,8 +58,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One server that is its own majority: groups beside each other, refusals at the start, a full
-/// disk.
+/// One server that is its own majority: groups beside each other, paused jobs, refusals at the
+/// start, a full disk.
 @Timeout(60)
 final class SingleReplicaTest {
   private static final long NOTHING = 0;
@@ -88,6 +111,67 @@ final class SingleReplicaTest {
             return GroupReplica.start(settings(number, "skerry-test"), transport);
           });
       assertEquals(2, groups.all().size());
+    }
+  }
+
+  @Test
+  void sweepsAndComparingRestWhileTheyArePaused() throws Exception {
+    InstantSource clock = InstantSource.system();
+    GroupReplica root = lead(settings(0, "skerry-test"));
+    RootDirectory rows = new RootDirectory(root, clock);
+    try (Groups groups = new Groups(root, () -> 1, TestCluster.PATIENCE);
+        Convergences convergences = new Convergences(groups, rows, clock);
+        Housekeeping housekeeping = new Housekeeping()) {
+      groups.openUpTo(1, number -> lead(settings(number, "skerry-test")));
+      GroupReplica data = groups.data().getFirst();
+      Convergence comparing = convergences.group(1).orElseThrow();
+      done(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      assertFalse(comparing.behind());
+      pause(root, Duration.ofHours(1));
+      done(data, withFillingMember());
+      LeaderDuties duties = new LeaderDuties(groups, rows, housekeeping, clock);
+      duties.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
+      duties.startConvergence(convergences);
+      AtomicInteger turns = new AtomicInteger();
+      housekeeping.every(Duration.ofMillis(500), "as often as both", turns::incrementAndGet);
+
+      await().atMost(TestCluster.PATIENCE).until(() -> turns.get() >= 3);
+      assertFalse(swept(data));
+      assertEquals(List.of(), comparing.heartbeat(1, List.of(), List.of()));
+      assertTrue(comparing.behind());
+
+      pause(root, Duration.ZERO);
+      assertTrue(comparing.behind(), "until it has had time to compare");
+      await().atMost(TestCluster.PATIENCE).until(() -> swept(data));
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .until(() -> !comparing.heartbeat(1, List.of(), List.of()).isEmpty());
+    }
+  }
+
+  /// Newer than the map of group 0, so that it stays.
+  private static AdoptRoot withFillingMember() {
+    AdoptRoot map = Scene.adoption(1);
+    List<Member> members = List.of(new Member(1, State.FULL, 1), new Member(2, State.FILLING, 2));
+    List<PlacementGroup> filling = List.of(new PlacementGroup(1, 2, 2, members));
+    return new AdoptRoot(5, 1, map.cluster(), 100, map.nodes(), filling, List.of());
+  }
+
+  private static void pause(GroupReplica root, Duration time) throws Exception {
+    for (Job job : List.of(Job.REPAIR, Job.COMPARE)) {
+      done(root, new PauseJob(Scene.ADMIN, job, time, System.currentTimeMillis()));
+    }
+  }
+
+  private static void done(GroupReplica replica, Command command) throws Exception {
+    Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
+    assertInstanceOf(
+        Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());
+  }
+
+  private static boolean swept(GroupReplica data) {
+    try (View view = data.appliedView()) {
+      return !view.scan(Sweep.all(), 1).isEmpty();
     }
   }
 

@@ -13,8 +13,11 @@ public final class FormatLevel {
   /// Sites of namespaces that change, first quotas that are counted in the background.
   public static final int THIRD = 3;
 
+  /// A pause of the comparing of digests.
+  public static final int FOURTH = 4;
+
   /// The highest that this version has.
-  public static final int NEWEST = THIRD;
+  public static final int NEWEST = FOURTH;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 
