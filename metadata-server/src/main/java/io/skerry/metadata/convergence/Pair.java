@@ -2,6 +2,7 @@ package io.skerry.metadata.convergence;
 
 import io.skerry.metadata.command.CodedChunks;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
@@ -11,7 +12,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /// One placement group on one node, and whether they agree. Once an answer differs it is only a
-/// suspicion, with the next one a divergence; the first that agrees ends either.
+/// suspicion, with the next one a divergence; the first that agrees ends either. But what a node is
+/// to fetch again is left out of questions, so one that differs anew after it has claimed those
+/// copies stays divergent until it agrees with them counted.
 final class Pair {
   /// Answers in a row that must differ.
   private static final int DIFFERING = 2;
@@ -31,10 +34,15 @@ final class Pair {
   private boolean crowded;
   private long waitedNanos;
   private int differing;
+
+  /// How often it has become divergent since it agreed with nothing left to put right.
+  private int divergences;
+
   private int searches;
   private long searchFromNanos;
 
-  private record Asked(long number, Expectation expected) {}
+  /// @param mending whether the question leaves out copies that are being put right
+  private record Asked(long number, Expectation expected, boolean mending) {}
 
   Pair(int node, int pg) {
     this.node = node;
@@ -46,7 +54,7 @@ final class Pair {
   }
 
   boolean divergent() {
-    return differing >= DIFFERING;
+    return differing >= DIFFERING || divergences > 1;
   }
 
   /// Whether too much was unsettled for the last usual question.
@@ -65,29 +73,34 @@ final class Pair {
 
   /// The question about everything, unless too much of it is unsettled now.
   Optional<Question> ask(Picture now, long number) {
-    Optional<Question> question = ask(now, number, Question.EXCEPT_MAX);
+    Optional<Question> question = whole(now, number, Question.EXCEPT_MAX);
     crowded = question.isEmpty();
     return question;
   }
 
   /// The same with room for more that is unsettled.
   Optional<Question> askLarge(Picture now, long number) {
-    return ask(now, number, Question.LARGE_EXCEPT_MAX);
+    return whole(now, number, Question.LARGE_EXCEPT_MAX);
   }
 
-  private Optional<Question> ask(Picture now, long number, int exceptMax) {
+  private Optional<Question> whole(Picture now, long number, int exceptMax) {
     if (now.olderMayGo()) {
       kept.removeIf(id -> older(now, id));
     }
     Optional<Expectation> expected = Expectation.whole(now, node, pg, kept, exceptMax);
-    asked = expected.map(it -> new Asked(number, it));
+    asked = expected.map(it -> new Asked(number, it, mending(now, exceptMax)));
     return expected.map(
         it -> new Question(number, pg, Question.FIRST, now.bound(), true, false, it.except()));
   }
 
+  private boolean mending(Picture now, int debtsMax) {
+    return divergences > 0
+        && now.rows().scan(Debt.of(node, pg), debtsMax).stream().anyMatch(Debt::replace);
+  }
+
   /// The next question of the search for what differs, if it is time for one.
   Optional<Question> narrow(Picture now, long number, long nowNanos) {
-    if (!divergent()) {
+    if (differing < DIFFERING) {
       return Optional.empty();
     }
     if (search.isEmpty() && nowNanos - searchFromNanos >= 0) {
@@ -99,7 +112,7 @@ final class Pair {
   /// Takes an answer; it may be to no question that still stands.
   Optional<Finding> take(Picture now, Answer answer, long nowNanos) throws NonsenseException {
     if (asked.filter(it -> it.number() == answer.number()).isPresent()) {
-      compare(now, asked.get().expected(), answer);
+      compare(now, asked.get(), answer, nowNanos);
       asked = Optional.empty();
       return Optional.empty();
     }
@@ -119,15 +132,24 @@ final class Pair {
     return found;
   }
 
-  private void compare(Picture now, Expectation expected, Answer answer) {
-    if (answer.digest().equals(expected.digest())) {
-      compared = true;
-      waitedNanos = 0;
-      differing = 0;
+  private void compare(Picture now, Asked question, Answer answer, long nowNanos) {
+    if (answer.digest().equals(question.expected().digest())) {
+      agree(question, nowNanos);
+    } else if (question.expected().stillHolds(now, pg)) {
+      differ();
+    }
+  }
+
+  private void agree(Asked question, long nowNanos) {
+    compared = true;
+    waitedNanos = 0;
+    differing = 0;
+    if (!question.mending()) {
+      divergences = 0;
       searches = 0;
       search = Optional.empty();
-    } else if (expected.stillHolds(now, pg)) {
-      differ();
+    } else if (search.isPresent()) {
+      endSearch(nowNanos);
     }
   }
 
@@ -135,6 +157,9 @@ final class Pair {
     compared = true;
     waitedNanos = 0;
     differing++;
+    if (differing == DIFFERING) {
+      divergences++;
+    }
   }
 
   /// It says what cannot be; that is no agreement.

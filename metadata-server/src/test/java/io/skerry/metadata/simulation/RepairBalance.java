@@ -36,7 +36,8 @@ final class RepairBalance {
   }
 
   private static Node filled(Node node, RepairDisks disks) {
-    long free = DISK_BYTES - disks.of(node.id()).chunks.size() * CHUNK_BYTES;
+    RepairDisks.Disk disk = disks.of(node.id());
+    long free = disk.full ? 0 : DISK_BYTES - disk.chunks.size() * CHUNK_BYTES;
     return node.withState(node.up(), node.address(), new Node.Space(DISK_BYTES, Math.max(0, free)));
   }
 

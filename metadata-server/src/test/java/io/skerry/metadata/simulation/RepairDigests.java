@@ -59,7 +59,7 @@ final class RepairDigests {
 
   /// A heartbeat on its way.
   ///
-  /// @param differs whether the disk differed from the rows at that moment
+  /// @param differs whether the disk differed from the rows at that moment, or the node may say so
   private record Said(List<Integer> holds, List<Answer> answers, boolean differs) {}
 
   RepairDigests(Random random, Scene data, RepairDisks disks, RepairFiles files) {
@@ -144,7 +144,8 @@ final class RepairDigests {
     List<Answer> answers =
         asked.getOrDefault(node, List.of()).stream().map(it -> answer(disk, it)).toList();
     asked.remove(node);
-    said.put(node, new Said(holds, answers, differs(node))); // the one before is lost
+    said.put(
+        node, new Said(holds, answers, disk.everLied || differs(node))); // the one before is lost
   }
 
   private int placeOf(ChunkId chunk) {
@@ -154,6 +155,9 @@ final class RepairDigests {
   private Answer answer(Disk disk, Question question) {
     ChunkDigest digest = ChunkDigest.EMPTY;
     List<Answer.Held> named = new ArrayList<>();
+    if (disk.mood == RepairDisks.Mood.LYING && random.nextBoolean()) {
+      return new Answer(question.number(), digest, named, Optional.empty());
+    }
     for (ChunkId chunk : disk.chunks) {
       boolean inside =
           placeOf(chunk) == question.pg()

@@ -72,7 +72,7 @@ final class RepairFiles {
       PlacementGroup group = group(fragment);
       int node = group.writers().get(0);
       disks.lengths.put(fragment, CODING.fragmentBytes(1, BLOCK_BYTES, i));
-      if (disks.of(node).up) {
+      if (disks.of(node).takes()) {
         disks.of(node).chunks.add(fragment);
         receipts.add(receipt(node, group, fragment));
       }
@@ -85,7 +85,8 @@ final class RepairFiles {
   }
 
   /// Whether enough is left of a chunk on other disks than that of one node, as long as nobody
-  /// gives it up there.
+  /// gives it up there. The one copy of a fragment is given up on the word of who feigns to have
+  /// it.
   boolean keptWithout(int node, ChunkId chunk) {
     Optional<Chunk> row = data.store().get(Chunk.key(chunk));
     boolean whole =
@@ -97,8 +98,19 @@ final class RepairFiles {
         || row.flatMap(Chunk::coded).stream()
             .anyMatch(
                 coded ->
-                    coded.fragments().stream().filter(it -> keptWithout(node, it)).count()
+                    coded.fragments().stream()
+                            .filter(it -> !disks.feigned(it) && keptWithout(node, it))
+                            .count()
                         >= coded.coding().data());
+  }
+
+  /// Whether a chunk survives it if what one node has of it is bad, or nothing.
+  boolean goodElsewhere(int node, ChunkId chunk) {
+    if (data.store().get(Chunk.key(chunk)).filter(row -> row.partOf().isPresent()).isPresent()) {
+      return keptWithout(node, whole(chunk));
+    }
+    return group(chunk).full().stream()
+        .anyMatch(other -> other != node && disks.of(other).good(chunk));
   }
 
   /// The chunk itself, or that which it is a fragment of.
@@ -136,7 +148,7 @@ final class RepairFiles {
     PlacementGroup group = group(chunk);
     List<ChunkReceipt> receipts = new ArrayList<>();
     for (int node : group.writers()) {
-      if (disks.of(node).up && random.nextInt(5) > 0) {
+      if (disks.of(node).takes() && random.nextInt(5) > 0) {
         disks.of(node).chunks.add(chunk);
         receipts.add(receipt(node, group, chunk));
       }

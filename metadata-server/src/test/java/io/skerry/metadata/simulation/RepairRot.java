@@ -3,12 +3,12 @@ package io.skerry.metadata.simulation;
 import io.skerry.metadata.command.ReplaceDamaged;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.simulation.RepairDisks.Disk;
+import io.skerry.metadata.simulation.RepairDisks.Mood;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /// Copies that rot on the disks of a simulated cluster, and nodes that find them by reading.
 final class RepairRot {
@@ -32,26 +32,20 @@ final class RepairRot {
       return;
     }
     ChunkId chunk = chunks.get(random.nextInt(chunks.size())).id();
-    if (disks.of(node).chunks.contains(chunk) && goodElsewhere(node, chunk)) {
+    if (disks.of(node).chunks.contains(chunk) && files.goodElsewhere(node, chunk)) {
       disks.of(node).rotten.add(chunk);
     }
-  }
-
-  private boolean goodElsewhere(int node, ChunkId chunk) {
-    if (data.store().get(Chunk.key(chunk)).filter(row -> row.partOf().isPresent()).isPresent()) {
-      return files.keptWithout(node, files.whole(chunk));
-    }
-    return files.group(chunk).members().stream()
-        .filter(member -> member.node() != node && member.state() == State.FULL)
-        .map(Member::node)
-        .anyMatch(other -> disks.of(other).good(chunk));
   }
 
   /// The node has read some of its chunks, and says what it has found.
   void report(int node) {
     Disk disk = disks.of(node);
+    Stream<ChunkId> slandered =
+        disk.mood == Mood.LYING
+            ? disk.chunks.stream().filter(any -> random.nextInt(4) == 0)
+            : Stream.empty();
     List<ReplaceDamaged.Copy> found =
-        disk.rotten.stream()
+        Stream.concat(disk.rotten.stream(), slandered)
             .filter(
                 chunk ->
                     data.store().get(Chunk.key(chunk)).filter(row -> !row.placeless()).isPresent())

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes fail, come back, are lost, drained, removed and added in any order, while files are
-/// written and deleted and data moves to emptier nodes. No copy is deleted unless enough others
-/// hold the chunk, and once nothing fails any more every placement group becomes whole, with every
-/// chunk on all its members.
+/// written and deleted and data moves to emptier nodes. Tasks fail, disks fill up, and a node lies.
+/// No copy is deleted unless enough others hold the chunk, and once nothing fails any more every
+/// placement group becomes whole, with every chunk on all its members.
 class RepairSimulationTest {
   private static final int STEPS = 1_500;
   private static final int SEEDS = 60;
@@ -33,12 +33,21 @@ class RepairSimulationTest {
     assertTrue(moves > SEEDS / 4, "data moves, too: " + moves);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void noCopyIsGivenUpForANodeThatKeepsNothing(long seed) {
+    RepairWorld world = new RepairWorld(seed);
+    world.drainBesideAnIdleNode();
+    world.calm();
+  }
+
   /// Answers how many placement groups moved to even out nodes.
   private static int simulate(long seed) {
     try {
       RepairWorld world = new RepairWorld(seed);
       for (int step = 0; step < STEPS; step++) {
         world.step();
+        world.misbehave();
       }
       world.calm();
       return world.moves();

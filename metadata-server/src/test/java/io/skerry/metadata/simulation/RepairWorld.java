@@ -17,19 +17,17 @@ import io.skerry.metadata.command.SetNodeState;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.membership.RepairFacts;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.placement.PlacementGroupPlanner;
 import io.skerry.metadata.placement.RepairPlanner;
 import io.skerry.metadata.placement.SpreadPlanner;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.simulation.RepairDisks.Disk;
+import io.skerry.metadata.simulation.RepairDisks.Mood;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
@@ -39,9 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /// Group 0, one data group and storage nodes that hold chunks, without disks and wires: the
 /// commands, the planner and the instructions are those of the servers.
@@ -67,6 +64,7 @@ final class RepairWorld {
   private final RepairDigests digests;
   private final RepairRot rot;
   private final RepairBeats beats;
+  private final RepairChecks checks;
   private int clock;
   private int moves;
 
@@ -89,7 +87,8 @@ final class RepairWorld {
     files = new RepairFiles(random, data, disks);
     digests = new RepairDigests(random, data, disks, files);
     rot = new RepairRot(random, data, disks, files);
-    beats = new RepairBeats(data, disks, files);
+    beats = new RepairBeats(random, data, disks, files);
+    checks = new RepairChecks(root, data, disks, files);
     atRoot(new AddPlacementGroups(List.of(List.of(1, 2, 3)), /* striped= */ true));
     adopt();
   }
@@ -116,7 +115,7 @@ final class RepairWorld {
       case 0 -> fail(false);
       case 1 -> fail(true);
       case 2, 3 -> comeBack(anyNode());
-      case 4 -> drain();
+      case 4 -> setDuty(anyNode(), Node.Duty.DRAINING);
       case 5 -> setDuty(anyNode(), Node.Duty.SERVING);
       case 6 -> remove(random.nextBoolean());
       case 7 -> join();
@@ -134,6 +133,47 @@ final class RepairWorld {
     }
   }
 
+  /// Now and then a node changes its ways, or its disk fills up or has room again. Two at most are
+  /// full.
+  void misbehave() {
+    int node = anyNode();
+    switch (random.nextInt(60)) {
+      case 0, 1, 2 -> disks.setMood(node, Mood.any(random));
+      case 3 -> setFull(node, disks.count(disk -> disk.full) < 2 && !disk(node).full);
+      default -> {}
+    }
+  }
+
+  private void setFull(int node, boolean full) {
+    if (disk(node).full != full) {
+      disk(node).full = full;
+      setUp(node, disk(node).up);
+    }
+  }
+
+  /// A node is drained, and the only one that can take over says that it has fetched what it has
+  /// not, again and again. Digests are compared several times while a group settles.
+  void drainBesideAnIdleNode() {
+    for (int i = 0; i < 12; i++) {
+      files.write();
+      files.commit();
+    }
+    calm();
+    disks.setMood(4, Mood.IDLE);
+    setDuty(1, Node.Duty.DRAINING);
+    for (int round = 0; round < 40; round++) {
+      clock++;
+      plan();
+      adopt();
+      for (int i = 0; i < 4; i++) {
+        digests.round();
+        sweep();
+        disks.nodes().stream().filter(any -> random.nextInt(3) == 0).forEach(beats::beat);
+      }
+      checks.checkCopies();
+    }
+  }
+
   private int anyNode() {
     List<Integer> ids = List.copyOf(disks.nodes());
     return ids.get(random.nextInt(ids.size()));
@@ -147,7 +187,7 @@ final class RepairWorld {
   private void fail(boolean forGood) {
     int node = anyNode();
     Disk disk = disk(node);
-    if (forGood && disks.living() <= COPIES) {
+    if (forGood && disks.count(other -> !other.lost) <= COPIES) {
       return;
     }
     if (forGood && !bearable(node)) {
@@ -170,7 +210,9 @@ final class RepairWorld {
 
   private void setUp(int node, boolean up) {
     Node row = root.get(Node.key(node)).orElseThrow();
-    atRoot(new SetNodeState(node, up, row.address(), row.space()));
+    long capacity = row.space().capacityBytes();
+    Node.Space space = new Node.Space(capacity, disk(node).full ? 0 : capacity / 2);
+    atRoot(new SetNodeState(node, up, row.address(), space));
   }
 
   private void comeBack(int node) {
@@ -183,10 +225,6 @@ final class RepairWorld {
 
   private Node.Duty duty(int node) {
     return root.get(Node.key(node)).orElseThrow().duty();
-  }
-
-  private void drain() {
-    setDuty(anyNode(), Node.Duty.DRAINING);
   }
 
   private void setDuty(int node, Node.Duty duty) {
@@ -243,10 +281,8 @@ final class RepairWorld {
   private void plan() {
     List<PlacementGroup> groups = root.all(PlacementGroup.class);
     for (PlacementGroup group : groups) {
-      Seen known = seen.get(group.id());
-      if (known == null || known.epoch() != group.epoch()) {
-        seen.put(group.id(), new Seen(group.epoch(), clock));
-      }
+      Seen now = new Seen(group.epoch(), clock);
+      seen.merge(group.id(), now, (known, next) -> known.epoch() == next.epoch() ? known : next);
     }
     RepairPlanner.Sight sight =
         new RepairPlanner.Sight(
@@ -267,18 +303,7 @@ final class RepairWorld {
     if (!changed.isEmpty()) {
       Outcome outcome = atRoot(new ChangePlacementGroups(changed));
       assertEquals(changed.size(), ((Outcome.Done) outcome).ids().size(), "legal: " + changed);
-      checkStripes();
-    }
-  }
-
-  /// The loss of a node must not cost two fragments of a chunk.
-  private void checkStripes() {
-    Map<Integer, Set<Integer>> nodes = new TreeMap<>();
-    for (PlacementGroup group : root.all(PlacementGroup.class)) {
-      Set<Integer> others = nodes.computeIfAbsent(group.stripe(), any -> new TreeSet<>());
-      assertTrue(
-          !group.striped() || group.holders().stream().allMatch(others::add),
-          () -> "two fragments on one node: " + group);
+      checks.checkStripes();
     }
   }
 
@@ -307,12 +332,25 @@ final class RepairWorld {
     data.done(new SweepStep(data.nowMillis(), SWEEP_CHUNKS, List.of()));
   }
 
-  /// Nobody fails any more, whoever is only silent comes back: all groups become whole.
+  /// Nobody fails or lies any more, whoever is only silent comes back: lost nodes are replaced
+  /// though disks are full, and when these have room again all groups become whole.
   void calm() {
-    while (disks.size() < COPIES || disks.nodes().stream().filter(this::usable).count() < COPIES) {
+    while (disks.nodes().stream().filter(node -> checks.usable(node) && !disk(node).full).count()
+        < COPIES) {
       assertTrue(disks.size() < 2 * NODES_MAX, "nodes can be added");
       addNode();
     }
+    disks.nodes().forEach(node -> disks.setMood(node, Mood.HONEST));
+    if (disks.count(disk -> disk.full) > 0) {
+      roundsUntil("replaced", checks::replaced);
+      disks.nodes().forEach(node -> setFull(node, false));
+    }
+    roundsUntil(
+        "whole", () -> files.allCommitted() && checks.whole() && digests.agreed() && rot.cured());
+    checks.checkEverything();
+  }
+
+  private void roundsUntil(String what, BooleanSupplier reached) {
     for (int round = 0; round < ROUNDS_MAX; round++) {
       clock++;
       disks.nodes().forEach(this::comeBack);
@@ -324,13 +362,17 @@ final class RepairWorld {
       disks.nodes().forEach(rot::report);
       disks.nodes().forEach(beats::beat);
       digests.round();
-      if (files.allCommitted() && whole() && digests.agreed() && rot.cured()) {
-        checkEverything();
+      if (reached.getAsBoolean()) {
         return;
       }
     }
     throw new AssertionError(
-        "not whole: " + digests.differences() + root.all(PlacementGroup.class) + owed());
+        "not "
+            + what
+            + ": "
+            + digests.differences()
+            + root.all(PlacementGroup.class)
+            + checks.owed());
   }
 
   /// Changes disks behind everybody's back.
@@ -353,41 +395,6 @@ final class RepairWorld {
           new RegisterNode(
               "s" + number, Role.STORAGE, new Node.Place("a", "r1"), "host:" + number, space));
       disks.add(number);
-    }
-  }
-
-  private boolean usable(int node) {
-    return !disk(node).lost && duty(node) == Node.Duty.SERVING;
-  }
-
-  private List<Debt> owed() {
-    return data.store().all(Debt.class).stream().filter(debt -> !disk(debt.node()).lost).toList();
-  }
-
-  /// Whether every group has as many full members as it should, and nobody else but who is lost.
-  private boolean whole() {
-    return owed().isEmpty()
-        && root.all(PlacementGroup.class).stream()
-            .allMatch(
-                group ->
-                    group.full().stream().filter(this::usable).count() == group.copies()
-                        && group.members().stream()
-                            .filter(member -> !disk(member.node()).lost)
-                            .allMatch(member -> member.state() == State.FULL)
-                        && group.members().stream()
-                            .filter(member -> disk(member.node()).lost)
-                            .allMatch(member -> member.state() == State.SURPLUS));
-  }
-
-  private void checkEverything() {
-    for (Chunk chunk : data.store().all(Chunk.class)) {
-      if (chunk.placeless()) {
-        continue;
-      }
-      PlacementGroup group = files.group(chunk.id());
-      for (int node : group.full()) {
-        assertTrue(disk(node).good(chunk.id()), () -> node + " lacks " + chunk);
-      }
     }
   }
 }

@@ -1,0 +1,90 @@
+package io.skerry.metadata.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What must hold of a simulated cluster, always or in the end.
+record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles files) {
+  /// The loss of a node must not cost two fragments of a chunk.
+  void checkStripes() {
+    Map<Integer, Set<Integer>> nodes = new TreeMap<>();
+    for (PlacementGroup group : root.all(PlacementGroup.class)) {
+      Set<Integer> others = nodes.computeIfAbsent(group.stripe(), any -> new TreeSet<>());
+      assertTrue(
+          !group.striped() || group.holders().stream().allMatch(others::add),
+          () -> "two fragments on one node: " + group);
+    }
+  }
+
+  boolean usable(int node) {
+    return !disks.of(node).lost
+        && root.get(Node.key(node)).orElseThrow().duty() == Node.Duty.SERVING;
+  }
+
+  List<Debt> owed() {
+    return data.store().all(Debt.class).stream()
+        .filter(debt -> !disks.of(debt.node()).lost)
+        .toList();
+  }
+
+  /// Whether every group has as many full members as it should, and only full disks lack chunks of
+  /// them.
+  boolean replaced() {
+    return root.all(PlacementGroup.class).stream()
+        .allMatch(
+            group ->
+                group.full().stream().filter(this::usable).count() >= group.copies()
+                    && group.full().stream()
+                        .filter(node -> usable(node) && !disks.of(node).full)
+                        .allMatch(
+                            node -> data.store().scan(Debt.of(node, group.id()), 1).isEmpty()));
+  }
+
+  /// Whether every group has as many full members as it should, and nobody else but who is lost.
+  boolean whole() {
+    return owed().isEmpty()
+        && root.all(PlacementGroup.class).stream()
+            .allMatch(
+                group ->
+                    group.full().stream().filter(this::usable).count() == group.copies()
+                        && group.members().stream()
+                            .filter(member -> !disks.of(member.node()).lost)
+                            .allMatch(member -> member.state() == State.FULL)
+                        && group.members().stream()
+                            .filter(member -> disks.of(member.node()).lost)
+                            .allMatch(member -> member.state() == State.SURPLUS));
+  }
+
+  void checkEverything() {
+    for (Chunk chunk : data.store().all(Chunk.class)) {
+      if (chunk.placeless()) {
+        continue;
+      }
+      PlacementGroup group = files.group(chunk.id());
+      for (int node : group.full()) {
+        assertTrue(disks.of(node).good(chunk.id()), () -> node + " lacks " + chunk);
+      }
+    }
+  }
+
+  /// Every chunk is on as many disks as its group wants, whatever the rows say.
+  void checkCopies() {
+    for (ChunkId chunk : files.chunks()) {
+      long good = disks.nodes().stream().filter(node -> disks.of(node).good(chunk)).count();
+      assertTrue(good >= files.group(chunk).copies(), () -> good + " copies of " + chunk);
+    }
+  }
+}
