@@ -261,7 +261,9 @@ public final class BalancePlanner {
   /// Nodes that may move something, in this order, some of each rack.
   private List<NodeFill> first(Comparator<NodeFill> order) {
     long racks = fills.values().stream().map(fill -> rack(fill.node())).distinct().count();
-    long each = Math.max(LOOKED_AT_PER_RACK, LOOKED_AT / Math.max(1, racks));
+    // Where thousands may move at once, as in a trial, few plans that find many are cheaper.
+    long all = Math.max(LOOKED_AT, rule.movesMax() / 4);
+    long each = Math.max(LOOKED_AT_PER_RACK, all / Math.max(1, racks));
     SortedMap<String, Integer> seen = new TreeMap<>();
     return fills.values().stream()
         .filter(fill -> !busy.contains(fill.id()))

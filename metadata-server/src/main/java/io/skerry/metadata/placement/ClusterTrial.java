@@ -65,18 +65,21 @@ public final class ClusterTrial {
     added.forEach(node -> nodes.put(node.id(), node));
     drained.forEach(
         id -> nodes.computeIfPresent(id, (key, node) -> node.withDuty(Node.Duty.DRAINING)));
+    form();
     for (int round = 0; round < ROUNDS_MAX; round++) {
-      form();
       List<PlacementGroup> next = next();
-      if (next.isEmpty()) {
+      next.forEach(this::take);
+      // Groups are rarely lacking, and it takes long to see that.
+      if (next.isEmpty() && !form()) {
         break;
       }
-      next.forEach(this::take);
     }
     return result();
   }
 
-  private void form() {
+  /// Whether groups were lacking.
+  private boolean form() {
+    int before = groups.size();
     List<List<Integer>> memberships = plan();
     while (!memberships.isEmpty()) {
       for (List<Integer> members : memberships) {
@@ -85,6 +88,7 @@ public final class ClusterTrial {
       }
       memberships = plan();
     }
+    return groups.size() > before;
   }
 
   private List<List<Integer>> plan() {
@@ -100,7 +104,10 @@ public final class ClusterTrial {
     List<PlacementGroup> all = List.copyOf(groups.values());
     if (!RepairPlanner.atRest(now, all, node -> false)) {
       return RepairPlanner.plan(
-          now, all, new RepairPlanner.Sight(node -> false, (group, member) -> true, group -> true));
+          now,
+          all,
+          new RepairPlanner.Sight(node -> false, (group, member) -> true, group -> true),
+          Integer.MAX_VALUE);
     }
     BalancePlanner.Rule rule =
         new BalancePlanner.Rule(rules.balancePercent(), now.size(), rules.groupsPerNode());

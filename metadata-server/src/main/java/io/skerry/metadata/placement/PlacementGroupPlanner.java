@@ -6,6 +6,7 @@ import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,7 +36,8 @@ public final class PlacementGroupPlanner {
   private final SortedMap<Long, Integer> shared = new TreeMap<>();
 
   /// The nodes of each rack, those in fewest groups first, so that nobody looks at all nodes.
-  private final SortedMap<String, NavigableSet<Ranked>> racks = new TreeMap<>();
+  private final SortedMap<Node.Place, NavigableSet<Ranked>> racks =
+      new TreeMap<>(Comparator.comparing(Node.Place::site).thenComparing(Node.Place::rack));
 
   /// A node and in how many groups it is, with those that it is too small for.
   private record Ranked(int load, int id) implements Comparable<Ranked> {
@@ -45,6 +47,23 @@ public final class PlacementGroupPlanner {
     @Override
     public int compareTo(Ranked other) {
       return ORDER.compare(this, other);
+    }
+  }
+
+  /// A node as the next member of a group; less is better, in this order.
+  private record Choice(long spread, int load, int sharing, int id) {
+    boolean beats(Optional<Choice> best) {
+      if (best.isEmpty()) {
+        return true;
+      }
+      Choice other = best.get();
+      if (spread != other.spread) {
+        return spread < other.spread;
+      }
+      if (load != other.load) {
+        return load < other.load;
+      }
+      return sharing != other.sharing ? sharing < other.sharing : id < other.id;
     }
   }
 
@@ -145,16 +164,28 @@ public final class PlacementGroupPlanner {
 
   /// The best node for a group: of the racks where fewest members are, the best of each.
   private Node next(List<Node> members) {
-    Comparator<Node> order =
-        Spread.order(members)
-            .thenComparingInt(node -> ranked(node.id()).load())
-            .thenComparingInt(node -> sharedWith(members, node))
-            .thenComparingInt(Node::id);
-    return racks.values().stream()
-        .flatMap(rack -> best(rack, members).stream())
-        .filter(node -> lacksAt(node.place().site(), members))
-        .min(order)
-        .orElseThrow();
+    Optional<Choice> best = Optional.empty();
+    for (Map.Entry<Node.Place, NavigableSet<Ranked>> rack : racks.entrySet()) {
+      long spread = Spread.rank(members, rack.getKey());
+      Ranked first = rack.getValue().first();
+      // No node of the rack is better than its first one would be without partners.
+      if (new Choice(spread, first.load(), 0, first.id()).beats(best)
+          && lacksAt(rack.getKey().site(), members)) {
+        Optional<Choice> choice =
+            best(rack.getValue(), members)
+                .map(
+                    node ->
+                        new Choice(
+                            spread,
+                            ranked(node.id()).load(),
+                            sharedWith(members, node),
+                            node.id()));
+        if (choice.isPresent() && choice.get().beats(best)) {
+          best = choice;
+        }
+      }
+    }
+    return node(best.orElseThrow().id());
   }
 
   private boolean lacksAt(String site, List<Node> members) {
@@ -195,8 +226,7 @@ public final class PlacementGroupPlanner {
   }
 
   private NavigableSet<Ranked> rack(Node node) {
-    String name = node.place().site() + '\n' + node.place().rack();
-    return racks.computeIfAbsent(name, any -> new TreeSet<>());
+    return racks.computeIfAbsent(node.place(), any -> new TreeSet<>());
   }
 
   private Node node(int id) {

@@ -42,14 +42,11 @@ public final class RepairPlanner {
   /// Groups for which one node is being filled at the same time; twice as many with those at risk.
   static final int FILLING_PER_NODE_MAX = 8;
 
-  /// A node is not filled that has less than this part of its capacity free.
-  private static final int ROOM_PARTS = 20;
-
   private final Sight sight;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
-  private final SortedMap<Integer, Integer> load = new TreeMap<>();
   private final SortedMap<Integer, Integer> filling = new TreeMap<>();
   private final Stripes stripes;
+  private final FillTargets targets;
 
   /// What the leader knows besides the map.
   ///
@@ -66,6 +63,8 @@ public final class RepairPlanner {
     this.sight = sight;
     this.stripes = new Stripes(groups);
     known.forEach(node -> nodes.put(node.id(), node));
+    this.targets =
+        new FillTargets(known.stream().filter(node -> soundAndUp(node.id())).toList(), groups);
     Map<Integer, Integer> lostOfStripe = new TreeMap<>();
     for (PlacementGroup group : groups) {
       if (group.striped() && !hasSource(group)) {
@@ -73,7 +72,6 @@ public final class RepairPlanner {
       }
     }
     for (PlacementGroup group : groups) {
-      group.writers().forEach(node -> load.merge(node, 1, Integer::sum));
       // Where nobody has everything, a lost chunk may keep members filling for ever: they must not
       // keep other groups waiting. One lost fragment can be made again in every code.
       boolean fillable =
@@ -95,11 +93,16 @@ public final class RepairPlanner {
   /// that are up first; empty when nothing can be done.
   public static List<PlacementGroup> plan(
       List<Node> nodes, List<PlacementGroup> groups, Sight sight) {
+    return plan(nodes, groups, sight, CHANGES_MAX);
+  }
+
+  static List<PlacementGroup> plan(
+      List<Node> nodes, List<PlacementGroup> groups, Sight sight, int changesMax) {
     RepairPlanner planner = new RepairPlanner(nodes, groups, sight);
     List<PlacementGroup> changed = new ArrayList<>();
-    for (PlacementGroup group : planner.mostUrgentFirst(groups)) {
+    for (PlacementGroup group : planner.mostUrgentFirst(restless(nodes, groups, sight.out()))) {
       planner.next(group).ifPresent(changed::add);
-      if (changed.size() == CHANGES_MAX) {
+      if (changed.size() == changesMax) {
         break;
       }
     }
@@ -109,6 +112,11 @@ public final class RepairPlanner {
   /// Whether every group has full members on sound nodes only, as many as copies, so that a plan
   /// would change nothing: true nearly always, and far cheaper to see.
   public static boolean atRest(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
+    return restless(nodes, groups, out).findAny().isEmpty();
+  }
+
+  private static Stream<PlacementGroup> restless(
+      List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
     Map<Integer, String> sound = new TreeMap<>();
     for (Node node : nodes) {
       if (node.takesData() && !out.test(node.id())) {
@@ -116,18 +124,15 @@ public final class RepairPlanner {
       }
     }
     return groups.stream()
-        .allMatch(
+        .filter(
             group ->
-                group.members().size() == group.copies()
-                    && group.members().stream()
-                        .allMatch(
-                            member ->
-                                member.state() == State.FULL && sound.containsKey(member.node()))
-                    && group.inPlace(node -> sound.getOrDefault(node, "")));
+                group.members().size() != group.copies()
+                    || group.full().stream().filter(sound::containsKey).count() != group.copies()
+                    || !group.inPlace(node -> sound.getOrDefault(node, "")));
   }
 
-  private List<PlacementGroup> mostUrgentFirst(List<PlacementGroup> groups) {
-    return groups.stream()
+  private List<PlacementGroup> mostUrgentFirst(Stream<PlacementGroup> groups) {
+    return groups
         .sorted(
             Comparator.<PlacementGroup>comparingLong(
                     group -> group.full().stream().filter(this::soundAndUp).count())
@@ -184,15 +189,6 @@ public final class RepairPlanner {
 
   private boolean full(int node) {
     return Optional.ofNullable(nodes.get(node)).filter(it -> it.space().full()).isPresent();
-  }
-
-  /// Groups for each byte of a node, with one more.
-  private double loadWithNext(Node node) {
-    return (load.getOrDefault(node.id(), 0) + 1.0) / node.space().capacityBytes();
-  }
-
-  private static boolean hasRoom(Node node) {
-    return node.space().freeBytes() > node.space().capacityBytes() / ROOM_PARTS;
   }
 
   /// The membership of one group as it is being changed.
@@ -270,7 +266,7 @@ public final class RepairPlanner {
             && !stripes.others(group).contains(member.node())
             && !outOfRoom(member)
             && soundAndUp(member.node())
-            && node.filter(known -> !busy(known)).isPresent()) {
+            && node.filter(busy().negate()).isPresent()) {
           turn(member, State.FILLING);
           stripes.join(group, member.node());
           filling.merge(member.node(), 1, Integer::sum);
@@ -299,7 +295,7 @@ public final class RepairPlanner {
         int node = best.get().id();
         members.add(new Member(node, State.FILLING, group.epoch() + 1));
         stripes.join(group, node);
-        load.merge(node, 1, Integer::sum);
+        targets.joined(best.get());
         filling.merge(node, 1, Integer::sum);
       }
     }
@@ -313,21 +309,17 @@ public final class RepairPlanner {
               .filter(RepairPlanner.this::sound)
               .flatMap(node -> Optional.ofNullable(nodes.get(node)).stream())
               .toList();
-      return nodes.values().stream()
-          .filter(node -> here.test(node.id()) && soundAndUp(node.id()) && hasRoom(node))
-          .filter(node -> members.stream().noneMatch(member -> member.node() == node.id()))
-          .filter(node -> group.member(node.id()).isEmpty() && !others.contains(node.id()))
-          .min(
-              Spread.order(staying)
-                  .thenComparing(this::busy)
-                  .thenComparingDouble(RepairPlanner.this::loadWithNext)
-                  .thenComparingInt(Node::id))
-          .filter(node -> !busy(node));
+      Predicate<Node> busy = busy();
+      others.addAll(group.nodes());
+      members.forEach(member -> others.add(member.node()));
+      return targets
+          .best(staying, node -> here.test(node) && !others.contains(node), busy)
+          .filter(busy.negate());
     }
 
-    private boolean busy(Node node) {
+    private Predicate<Node> busy() {
       int times = group.atRisk(RepairPlanner.this::up) ? 2 : 1;
-      return filling.getOrDefault(node.id(), 0) >= times * FILLING_PER_NODE_MAX;
+      return node -> filling.getOrDefault(node.id(), 0) >= times * FILLING_PER_NODE_MAX;
     }
 
     /// Members that others stand in for take no more chunks.

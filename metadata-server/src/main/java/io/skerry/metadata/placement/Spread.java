@@ -11,8 +11,12 @@ final class Spread {
 
   /// Nodes first that have fewest of these members at their site, then in their rack.
   static Comparator<Node> order(List<Node> members) {
-    return Comparator.<Node>comparingLong(node -> atSite(members, node.place().site()))
-        .thenComparingLong(node -> inRack(members, node));
+    return Comparator.comparingLong(node -> rank(members, node.place()));
+  }
+
+  /// The same order as a number. Asked for every node or rack of a cluster, so without streams.
+  static long rank(List<Node> members, Node.Place place) {
+    return atSite(members, place.site()) << 32 | inRack(members, place);
   }
 
   /// Whether these members are spread over sites and racks no worse than others.
@@ -43,10 +47,18 @@ final class Spread {
   }
 
   static long atSite(List<Node> members, String site) {
-    return members.stream().filter(member -> member.place().site().equals(site)).count();
+    long count = 0;
+    for (Node member : members) {
+      count += member.place().site().equals(site) ? 1 : 0;
+    }
+    return count;
   }
 
-  private static long inRack(List<Node> members, Node node) {
-    return members.stream().filter(member -> member.place().equals(node.place())).count();
+  private static long inRack(List<Node> members, Node.Place place) {
+    long count = 0;
+    for (Node member : members) {
+      count += member.place().equals(place) ? 1 : 0;
+    }
+    return count;
   }
 }

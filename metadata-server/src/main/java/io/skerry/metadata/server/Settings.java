@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Settings {
   private static final long FILE_BYTES_MAX = 1 << 20;
 
+  /// Room for 100,000 storage nodes.
+  private static final long JSON_BYTES_MAX = 16 << 20;
+
   private final String where;
   private final Map<String, @Nullable Object> values;
   private final List<String> lines;
@@ -34,22 +38,36 @@ final class Settings {
   }
 
   static Settings read(Path file) throws Refusal {
+    return parse(file.toString(), content(file, FILE_BYTES_MAX));
+  }
+
+  /// Of a file that a program has written: it may be larger than YAML is read.
+  static Settings readJson(Path file) throws Refusal {
+    return parse(file.toString(), content(file, JSON_BYTES_MAX), new ObjectMapper());
+  }
+
+  private static String content(Path file, long bytesMax) throws Refusal {
     if (!Files.isRegularFile(file)) {
       throw new Refusal("configuration file " + file + " is missing");
     }
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
+      if (Files.size(file) > bytesMax) {
         throw new Refusal(file + ": too large for a configuration file");
       }
-      return parse(file.toString(), Files.readString(file));
+      return Files.readString(file);
     } catch (IOException e) {
       throw new Refusal(file + ": cannot be read: " + e.getMessage(), e);
     }
   }
 
   static Settings parse(String where, String yaml) throws Refusal {
-    YAMLMapper mapper =
-        YAMLMapper.builder().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).build();
+    return parse(
+        where,
+        yaml,
+        YAMLMapper.builder().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).build());
+  }
+
+  private static Settings parse(String where, String yaml, ObjectMapper mapper) throws Refusal {
     try {
       Map<String, @Nullable Object> values =
           mapper.readValue(yaml, new TypeReference<LinkedHashMap<String, @Nullable Object>>() {});

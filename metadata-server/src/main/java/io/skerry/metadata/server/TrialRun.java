@@ -10,8 +10,9 @@ import java.util.Locale;
 
 /// Says what would move if storage nodes came and went: `simulate --spec FILE`.
 ///
-/// The file has `copies`, `groupsPerNode`, `balancePercent`, `contentBytes`, and `nodes`: each with
-/// `name`, `site`, `rack`, `capacityBytes`, and `change`: `none`, `added` or `drained`.
+/// The file is JSON and has `copies`, `groupsPerNode`, `balancePercent`, `contentBytes`, and
+/// `nodes`: each with `name`, `site`, `rack`, `capacityBytes`, and `change`: `none`, `added` or
+/// `drained`.
 final class TrialRun {
   private static final double TEBIBYTE = 1L << 40;
   private static final String ROW = "%-8s %7s %7s %18s %12s %14s";
@@ -63,7 +64,7 @@ final class TrialRun {
 
   /// What is to be printed.
   static List<String> lines(Path spec) throws Refusal {
-    return new TrialRun(Settings.read(spec)).lines();
+    return new TrialRun(Settings.readJson(spec)).lines();
   }
 
   private List<String> lines() throws Refusal {

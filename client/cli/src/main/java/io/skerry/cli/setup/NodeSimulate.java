@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
       "Plays the change through with the planners that the servers use, for the nodes of the"
           + " cluster",
       "or, with --nodes, for one that there is not. Nothing is changed. Contents are taken to lie",
-      "evenly in placement groups; 10,000 nodes take some minutes."
+      "evenly in placement groups; 10,000 nodes take about a minute."
     },
     footerHeading = "%nExamples:%n",
     footer = {
