@@ -86,7 +86,7 @@ final class SimulatedKeys {
     for (FileKey key : store.all(FileKey.class)) {
       int version = key.wrapped().version();
       assertTrue(
-          done && !lost(key)
+          (done && !lost(key))
               ? version == namespace.keyVersion()
               : version <= namespace.keyVersion(),
           () -> key + " is under version " + version + " after the pass for " + namespace);
