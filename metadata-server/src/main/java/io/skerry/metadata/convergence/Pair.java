@@ -6,15 +6,17 @@ import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /// One placement group on one node, and whether they agree. Once an answer differs it is only a
 /// suspicion, with the next one a divergence; the first that agrees ends either. But what a node is
-/// to fetch again is left out of questions, so one that differs anew after it has claimed those
-/// copies stays divergent until it agrees with them counted.
+/// to fetch again is left out of questions, so one that lacks anew a copy that it has claimed stays
+/// divergent until it agrees with them counted.
 final class Pair {
   /// Answers in a row that must differ.
   private static final int DIFFERING = 2;
@@ -24,6 +26,8 @@ final class Pair {
 
   /// A pair that has not been compared for so long is named.
   private static final long OVERDUE_NANOS = 300 * NANOS_PER_SECOND;
+
+  private static final int LACKED_MAX = 64;
 
   private final int node;
   private final int pg;
@@ -35,8 +39,10 @@ final class Pair {
   private long waitedNanos;
   private int differing;
 
-  /// How often it has become divergent since it agreed with nothing left to put right.
-  private int divergences;
+  /// Some of what it has lacked since it agreed with nothing left to put right.
+  private final Set<ChunkId> lacked = new HashSet<>();
+
+  private boolean relapsed;
 
   private int searches;
   private long searchFromNanos;
@@ -54,7 +60,7 @@ final class Pair {
   }
 
   boolean divergent() {
-    return differing >= DIFFERING || divergences > 1;
+    return differing >= DIFFERING || relapsed;
   }
 
   /// Whether too much was unsettled for the last usual question.
@@ -94,7 +100,7 @@ final class Pair {
   }
 
   private boolean mending(Picture now, int debtsMax) {
-    return divergences > 0
+    return !lacked.isEmpty()
         && now.rows().scan(Debt.of(node, pg), debtsMax).stream().anyMatch(Debt::replace);
   }
 
@@ -129,7 +135,14 @@ final class Pair {
     if (search.get().ended()) {
       endSearch(nowNanos);
     }
+    found.ifPresent(finding -> remember(now, finding.lacking()));
     return found;
+  }
+
+  private void remember(Picture now, List<ChunkId> lacking) {
+    relapsed |= lacking.stream().anyMatch(lacked::contains);
+    lacked.removeIf(id -> now.rows().get(Chunk.key(id)).isEmpty());
+    lacked.addAll(lacking.subList(0, Math.min(lacking.size(), LACKED_MAX - lacked.size())));
   }
 
   private void compare(Picture now, Asked question, Answer answer, long nowNanos) {
@@ -145,7 +158,8 @@ final class Pair {
     waitedNanos = 0;
     differing = 0;
     if (!question.mending()) {
-      divergences = 0;
+      lacked.clear();
+      relapsed = false;
       searches = 0;
       search = Optional.empty();
     } else if (search.isPresent()) {
@@ -157,9 +171,6 @@ final class Pair {
     compared = true;
     waitedNanos = 0;
     differing++;
-    if (differing == DIFFERING) {
-      divergences++;
-    }
   }
 
   /// It says what cannot be; that is no agreement.

@@ -65,7 +65,7 @@ public final class Convergence implements AutoCloseable {
   private long restUntilNanos = System.nanoTime();
   private boolean closed;
 
-  /// Whether the rows have not been counted since a pause.
+  /// Whether the rows have not been counted since a pause; so it stays on a follower.
   private boolean interrupted;
 
   private volatile long caughtUpAtNanos = System.nanoTime();
@@ -154,7 +154,7 @@ public final class Convergence implements AutoCloseable {
   /// Whether there is more to count.
   private synchronized boolean turn() {
     advance(ROWS);
-    interrupted = !closed && (paused() || (interrupted && replica.leading() && !book.counted()));
+    interrupted = !closed && (paused() || (interrupted && !book.counted()));
     if (interrupted) {
       caughtUpAtNanos = System.nanoTime() + CATCH_UP_NANOS;
     }

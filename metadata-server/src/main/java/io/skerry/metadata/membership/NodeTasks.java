@@ -79,12 +79,25 @@ public final class NodeTasks {
   /// @param read whether somebody may still read a chunk
   public List<Garbage> deletes(
       StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
+    return due(state, node, row -> free(row, nowMillis, read) && mayGo(state, row, node));
+  }
+
+  /// Those of them that do not rely on what other nodes hold.
+  public List<Garbage> deletesOfDeadChunks(
+      StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
+    return due(state, node, row -> free(row, nowMillis, read) && living(state, row).isEmpty());
+  }
+
+  private static boolean free(Garbage row, long nowMillis, Predicate<ChunkId> read) {
+    long overdue = nowMillis - row.notBeforeMillis();
+    return overdue >= 0 && (overdue > READ_MILLIS_MAX || !read.test(row.chunk()));
+  }
+
+  private List<Garbage> due(StateReader state, int node, Predicate<Garbage> goes) {
     List<Garbage> due = new ArrayList<>();
     for (Garbage row : round(state, Garbage.all(), Optional.ofNullable(garbageSeen.get(node)))) {
       garbageSeen.put(node, row.key());
-      long overdue = nowMillis - row.notBeforeMillis();
-      boolean free = overdue >= 0 && (overdue > READ_MILLIS_MAX || !read.test(row.chunk()));
-      if (free && row.nodes().contains(node) && mayGo(state, row, node)) {
+      if (row.nodes().contains(node) && goes.test(row)) {
         due.add(row);
         if (due.size() == DELETES_MAX) {
           return due;
@@ -92,11 +105,6 @@ public final class NodeTasks {
       }
     }
     return due;
-  }
-
-  /// Those of them that do not rely on what other nodes hold.
-  public static List<Garbage> ofDeadChunks(StateReader state, List<Garbage> deletes) {
-    return deletes.stream().filter(row -> living(state, row).isEmpty()).toList();
   }
 
   private static Optional<Chunk> living(StateReader state, Garbage row) {

@@ -57,12 +57,7 @@ final class Instructions {
     NodeTasks own = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
     RootRows rows = access.rows();
     List<Garbage> deletes =
-        access.paused(Job.RECLAIM)
-            ? List.of()
-            : own.deletes(view, node.id(), mutations.nowMillis(), replica.holds()::kept);
-    if (convergences.group(replica.group()).filter(Convergence::behind).isPresent()) {
-      deletes = NodeTasks.ofDeadChunks(view, deletes);
-    }
+        access.paused(Job.RECLAIM) ? List.of() : deletes(own, view, replica, node.id());
     List<NodeTasks.Fetch> fetches =
         access.paused(Job.REPAIR) ? List.of() : own.fetches(view, node.id());
     GroupHeartbeatReply.Builder reply =
@@ -75,6 +70,13 @@ final class Instructions {
     }
     fetches.forEach(fetch -> reply.addFetch(task(fetch, node, rows)));
     return reply.build();
+  }
+
+  private List<Garbage> deletes(NodeTasks own, View view, GroupReplica replica, int node) {
+    long now = mutations.nowMillis();
+    return convergences.group(replica.group()).filter(Convergence::behind).isPresent()
+        ? own.deletesOfDeadChunks(view, node, now, replica.holds()::kept)
+        : own.deletes(view, node, now, replica.holds()::kept);
   }
 
   private FetchTask task(NodeTasks.Fetch fetch, Node node, RootRows rows) {

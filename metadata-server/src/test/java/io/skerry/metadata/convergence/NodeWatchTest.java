@@ -8,6 +8,7 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.PlacementGroup;
@@ -40,6 +41,7 @@ class NodeWatchTest {
   private final NodeWatch watch = new NodeWatch(NODE, new AtomicLong()::incrementAndGet);
   private ChunkBook book = new ChunkBook(20);
   private MemoryStore before = new MemoryStore();
+  private long clock;
 
   @BeforeEach
   void write() {
@@ -153,6 +155,53 @@ class NodeWatchTest {
       assertFalse(watch.ask(now, hour + seconds * SECOND).isEmpty());
     }
     assertEquals(List.of(Divergence.uncompared(PG, NODE, 0)), noted(now));
+  }
+
+  @Test
+  void onlyWhoLacksAnewWhatHeHasClaimedStaysDivergent() {
+    lose(1);
+    lose(2);
+    assertEquals(0, watch.divergent(), "two accidents, though the first is not mended yet");
+
+    state.delete(Debt.key(NODE, PG, chunk(2)));
+    lose(2);
+    assertEquals(1, watch.divergent());
+
+    state.delete(Debt.key(NODE, PG, chunk(1)));
+    state.delete(Debt.key(NODE, PG, chunk(2)));
+    answerWithout(0);
+    assertEquals(0, watch.divergent());
+  }
+
+  /// It is found to lack a chunk, owes it, and agrees about all others.
+  private void lose(int counter) {
+    answerWithout(counter);
+    answerWithout(counter);
+    assertEquals(List.of(chunk(counter)), answerWithout(counter).getFirst().lacking());
+    state.put(new Debt(NODE, PG, chunk(counter), true));
+    answerWithout(counter);
+  }
+
+  private List<Finding> answerWithout(int lacking) {
+    Picture now = picture();
+    clock += 60 * SECOND;
+    List<Answer> answers = new ArrayList<>();
+    for (Question question : watch.ask(now, clock)) {
+      ChunkDigest digest = ChunkDigest.EMPTY;
+      List<Answer.Held> held = new ArrayList<>();
+      for (int i = 1; i <= 10; i++) {
+        Chunk row = state.get(Chunk.key(chunk(i))).orElseThrow();
+        if (i != lacking && !question.except().contains(row.id())) {
+          digest = digest.plus(ChunkDigest.of(row.id(), row.length(), row.checksum()));
+          held.add(new Answer.Held(row.id(), row.length(), row.checksum()));
+        }
+      }
+      answers.add(
+          new Answer(
+              question.number(), digest, question.list() ? held : List.of(), Optional.empty()));
+    }
+    watch.heard(List.of(PG), answers, 2);
+    return watch.judge(now, clock);
   }
 
   private List<Divergence> noted(Picture now) {

@@ -68,8 +68,8 @@ class NodeTasksTest {
     Chunk living = LoneChunks.of(9, 1, 100);
     state.put(living);
     Garbage dead = store.get(Garbage.key(FREE)).orElseThrow();
-    Garbage surplus = new Garbage(living.id(), 1, NOT_BEFORE, List.of(3));
-    assertEquals(List.of(dead), NodeTasks.ofDeadChunks(state, List.of(surplus, dead)));
+    state.put(new Garbage(living.id(), 1, NOT_BEFORE, List.of(3)));
+    assertEquals(List.of(dead), tasks.deletesOfDeadChunks(state, 3, NOT_BEFORE, READ::equals));
   }
 
   @Test
