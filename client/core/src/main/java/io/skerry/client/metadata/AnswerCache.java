@@ -53,11 +53,15 @@ final class AnswerCache {
   private long lease;
   private long usableUntilNanos;
 
+  /// Until then somebody else may give an answer again.
+  private long lentUntilNanos;
+
   /// @param staleness how old an answer may be that is not delegated; zero: none is given
   AnswerCache(long bytesMax, Duration staleness, LongSupplier nanoClock) {
     this.bytesMax = bytesMax;
     this.stalenessNanos = staleness.toNanos();
     this.nanoClock = nanoClock;
+    this.lentUntilNanos = nanoClock.getAsLong();
   }
 
   /// An answer and what it hangs on; on nothing if it is not delegated.
@@ -121,6 +125,7 @@ final class AnswerCache {
     if (kept == null || !kept.answer().equals(answer) || !kept.delegated() || !usable(now)) {
       return now;
     }
+    lentUntilNanos = usableUntilNanos;
     return now + Math.min(kept.freshUntilNanos() - now, usableUntilNanos - now);
   }
 
@@ -358,6 +363,16 @@ final class AnswerCache {
             .map(Map.Entry::getKey)
             .toList();
     old.forEach(this::remove);
+  }
+
+  /// Ends the lease unless somebody else may still give an answer again: the service would ask
+  /// nobody any more.
+  synchronized boolean overUnlessLent() {
+    if (lentUntilNanos - nanoClock.getAsLong() > 0) {
+      return false;
+    }
+    over();
+    return true;
   }
 
   /// The lease is over.

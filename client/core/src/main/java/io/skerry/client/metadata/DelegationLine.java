@@ -229,7 +229,7 @@ final class DelegationLine {
         giveUp();
         return;
       }
-      if (now - wantedNanos > IDLE_NANOS) {
+      if (now - wantedNanos > IDLE_NANOS && cache.overUnlessLent()) {
         finish();
         return;
       }

@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
@@ -137,6 +138,18 @@ class AnswerCacheTest {
     Message later = found(question("a")).orElseThrow();
     pass(Duration.ofMillis(200));
     assertEquals(now, cache.keptUntilNanos(question("a"), later));
+  }
+
+  @Test
+  void aLeaseIsNotGivenBackWhileSomebodyElseMayGiveAnAnswerAgain() {
+    lease(Duration.ofMillis(300));
+    keep("a", 5, 1);
+    now = cache.keptUntilNanos(question("a"), answer(5)) - 1;
+    cache.renewed(LEASE, now + 1_000_000);
+    assertFalse(cache.overUnlessLent());
+    pass(Duration.ofNanos(1));
+    assertTrue(cache.overUnlessLent());
+    assertTrue(found(question("a")).isEmpty());
   }
 
   @Test
