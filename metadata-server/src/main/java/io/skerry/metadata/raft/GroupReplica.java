@@ -56,7 +56,8 @@ public final class GroupReplica implements AutoCloseable {
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node);
     this.holds = new HoldBook(Duration.ofMillis(settings.holdMillis()), System::nanoTime);
-    this.delegations = new DelegationTable(System::nanoTime, events.replies());
+    this.delegations =
+        new DelegationTable(System::nanoTime, events.replies(), Runtime.getRuntime().maxMemory());
     CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaits);
     this.loop =
         new CommitLoop(identity, store, holds, waiters, node, events.replies(), events::fatal);

@@ -88,7 +88,8 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
         new Client(place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
     OptionalLong lease = place.replica().delegations().begin(holder);
     if (lease.isEmpty()) {
-      throw new Failure(ErrorCode.BUSY, "no lease now: too many clients, or the session is ending");
+      throw new Failure(
+          ErrorCode.BUSY, "no lease now: too many clients, or the session has one or is ending");
     }
     begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
     try {

@@ -68,6 +68,9 @@ class P4KeyRotationTest {
         readAll(alice);
         assertEquals(0, cli.run(List.of("backup", "create", backup.toString())).exitCode());
         assertTrue(cli.run(List.of("fsck")).out().endsWith(" 0 findings\n"));
+      }
+      try (Skerry alice =
+          Skerry.connect(cluster.config("alice", "a").withMetadataCacheBytes(8 << 20))) {
         erase(cli, alice);
       }
       cluster.restoreMetadata(backup);
@@ -172,6 +175,14 @@ class P4KeyRotationTest {
   private static void erase(CliRun cli, Skerry alice) throws IOException {
     assertEquals(2, cli.run(List.of("key", "erase", "/demo")).exitCode());
     readAll(alice);
+    long hits = alice.metadataCache().hits();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              alice.files().open(path(0)).close();
+              return alice.metadataCache().hits() > hits;
+            });
     CliRun.Result erased = cli.run(List.of("key", "erase", "/demo", "--confirm", "demo"));
     assertEquals(0, erased.exitCode(), erased::toString);
     assertTrue(erased.out().contains("backup 1 of ") && erased.out().contains("m1, m2, m3"));

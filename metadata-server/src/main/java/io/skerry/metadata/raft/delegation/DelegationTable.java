@@ -28,7 +28,6 @@ public final class DelegationTable {
 
   static final int LEASES_MAX = 10_000;
   static final int HELD_MAX = 100_000;
-  static final int GRANTS_MAX = 2_000_000;
 
   private static final int TERM_SHIFT = 32;
 
@@ -40,7 +39,7 @@ public final class DelegationTable {
   private final RecentChanges changes;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final Map<Long, Lease> bySession = new HashMap<>();
-  private final Grants grants = new Grants();
+  private final Grants grants;
   private final Map<Subject, Integer> awaited = new HashMap<>();
   private final Set<Wait> waits = new LinkedHashSet<>();
   private boolean open;
@@ -53,7 +52,9 @@ public final class DelegationTable {
   private long waited;
 
   /// @param outside runs what may take a moment
-  public DelegationTable(LongSupplier nanoClock, Executor outside) {
+  /// @param heapBytes of the server
+  public DelegationTable(LongSupplier nanoClock, Executor outside, long heapBytes) {
+    this.grants = new Grants(heapBytes);
     this.nanoClock = nanoClock;
     this.outside = outside;
     long now = nanoClock.getAsLong();
@@ -81,21 +82,26 @@ public final class DelegationTable {
   }
 
   /// This replica leads no longer: what it has granted holds until the leases run out, and what
-  /// waits is for others to decide.
+  /// waits is for others to decide. A batch that was begun may still take commands and commit.
   public synchronized void cease() {
     open = false;
+    leases.values().forEach(lease -> quietUntilNanos = lease.endOr(quietUntilNanos));
     List.copyOf(leases.values()).forEach(this::drop);
     List.copyOf(waits).forEach(this::finish);
   }
 
-  /// Begins a session's lease; an earlier one of it is void. That the session is there must be
-  /// looked at again afterwards: until then it may have been removed.
+  /// Begins a session's lease, but not while it has one: the request may be older than that, and a
+  /// kernel may still answer by it. That the session is there must be looked at again afterwards:
+  /// until then it may have been removed.
   ///
-  /// @return its number; empty if there are too many, or this replica does not lead
+  /// @return its number; empty if there is none now
   public synchronized OptionalLong begin(Client client) {
     long now = nanoClock.getAsLong();
     Lease earlier = bySession.get(client.session());
     if (earlier != null) {
+      if (!earlier.over(now)) {
+        return OptionalLong.empty();
+      }
       drop(earlier);
     }
     if (leases.size() >= LEASES_MAX) {
@@ -176,7 +182,7 @@ public final class DelegationTable {
     if (lease == null || asked == null) {
       return;
     }
-    if (asked.everything()) {
+    if (asked.subjects().isEmpty()) {
       drop(lease);
     } else {
       asked.subjects().forEach(subject -> grants.release(lease, subject));
@@ -200,7 +206,7 @@ public final class DelegationTable {
         open
             && unseenFlights == 0
             && lease.held.size() + size <= HELD_MAX
-            && grants.total() + size <= GRANTS_MAX
+            && grants.fit(size)
             && changes.atRest(subjects, readNanos, now)
             && subjects.stream().noneMatch(awaited::containsKey)
             && subjects.stream().allMatch(s -> s.namespace() == lease.client.namespace());
@@ -233,18 +239,17 @@ public final class DelegationTable {
       return true; // nobody can hold anything
     }
     Set<Subject> subjects = Subject.touched(changed);
-    Set<Lease> holders = holders(subjects, flight, changed, now);
-    Set<Lease> ending = ending(removed);
-    boolean quiet = quietUntilNanos - now > 0 && !subjects.isEmpty();
-    if (holders.isEmpty() && ending.isEmpty() && !quiet) {
+    Map<Lease, Set<Subject>> wanted = holders(subjects, flight, changed, now);
+    for (Subject session : removed) {
+      Optional.ofNullable(bySession.get(session.mark())).ifPresent(it -> wanted.put(it, Set.of()));
+    }
+    boolean quiet = quietUntilNanos - now > 0 && !(subjects.isEmpty() && removed.isEmpty());
+    if (wanted.isEmpty() && !quiet) {
       takeOff(flight, subjects);
       takeOff(flight, removed);
       return true;
     }
-    Wait wait = new Wait(subjects, quiet ? quietUntilNanos : now);
-    holders.forEach(lease -> ask(wait, lease, /* everything= */ ending.contains(lease)));
-    ending.stream().filter(lease -> !holders.contains(lease)).forEach(it -> ask(wait, it, true));
-    flight.blocked = Optional.of(wait);
+    flight.blocked = Optional.of(new Wait(subjects, wanted, quiet ? quietUntilNanos : now));
     return false;
   }
 
@@ -256,39 +261,32 @@ public final class DelegationTable {
     }
   }
 
-  private Set<Lease> ending(Set<Subject> removedSessions) {
-    Set<Lease> ending = new HashSet<>();
-    for (Subject removed : removedSessions) {
-      Optional.ofNullable(bySession.get(removed.mark())).ifPresent(ending::add);
-    }
-    return ending;
-  }
-
-  private Set<Lease> holders(Set<Subject> subjects, Flight flight, Overlay changed, long now) {
-    Set<Lease> holders = new HashSet<>();
+  private Map<Lease, Set<Subject>> holders(
+      Set<Subject> subjects, Flight flight, Overlay changed, long now) {
+    Map<Lease, Set<Subject>> holders = new HashMap<>();
     for (Subject subject : subjects) {
       for (Lease lease : grants.holders(subject)) {
         if (!flight.foreseenBy(lease, subject, changed)) {
-          holders.add(lease);
+          holders.computeIfAbsent(lease, any -> new HashSet<>()).add(subject);
         }
       }
     }
-    List<Lease> over = holders.stream().filter(lease -> lease.over(now)).toList();
+    List<Lease> over = holders.keySet().stream().filter(lease -> lease.over(now)).toList();
     over.forEach(this::drop);
     over.forEach(holders::remove);
     return holders;
   }
 
-  private void ask(Wait wait, Lease lease, boolean everything) {
-    Set<Subject> wanted = new HashSet<>(wait.subjects);
-    wanted.retainAll(lease.held);
+  private void ask(Wait wait, Lease lease, Set<Subject> subjects) {
+    if (!leases.containsKey(lease.number)) {
+      return; // it has ended since the command was executed
+    }
     long number = ++lastRecall;
-    lease.asked.put(number, new Lease.Recall(wait, wanted, everything));
+    lease.asked.put(number, new Lease.Recall(wait, subjects));
     wait.pending.add(lease);
-    wait.endNanos = Math.max(wait.endNanos - lease.endNanos, 0) + lease.endNanos;
-    List<Long> marks =
-        everything ? List.of() : wanted.stream().map(Subject::mark).sorted().toList();
-    wait.asks.add(() -> lease.client.holder().recall(number, marks));
+    wait.endNanos = lease.endOr(wait.endNanos);
+    List<Long> marks = subjects.stream().map(Subject::mark).sorted().toList();
+    outside.execute(() -> lease.client.holder().recall(number, marks));
   }
 
   /// Asks the holders back and resumes the command when none is left, which may be at once. Until
@@ -298,7 +296,7 @@ public final class DelegationTable {
     wait.subjects.forEach(subject -> awaited.merge(subject, 1, Integer::sum));
     waits.add(wait);
     waited++;
-    wait.asks.forEach(outside::execute);
+    wait.wanted.forEach((lease, subjects) -> ask(wait, lease, subjects));
     finishIfAnswered(wait);
   }
 

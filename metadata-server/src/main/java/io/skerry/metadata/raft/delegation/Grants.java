@@ -7,8 +7,24 @@ import java.util.Set;
 
 /// Who has been granted what. Guarded by the table.
 final class Grants {
+  private static final int TOTAL_MAX = 2_000_000;
+  private static final int HEAP_PARTS = 8;
+
+  /// What a subject costs that one lease holds.
+  private static final int GRANT_BYTES = 256;
+
+  private final long totalMax;
   private final Map<Subject, Map<Lease, Long>> holders = new HashMap<>();
   private int total;
+
+  Grants(long heapBytes) {
+    this.totalMax = Math.min(TOTAL_MAX, heapBytes / HEAP_PARTS / GRANT_BYTES);
+  }
+
+  /// Whether there is room for so many more.
+  boolean fit(int subjects) {
+    return total + subjects <= totalMax;
+  }
 
   /// Subjects, counted for each lease.
   int total() {

@@ -17,13 +17,18 @@ final class Lease {
   long endNanos;
   long grants;
 
-  /// What was asked back.
-  record Recall(Wait waiting, Set<Subject> subjects, boolean everything) {}
+  /// What was asked back; without subjects: everything.
+  record Recall(Wait waiting, Set<Subject> subjects) {}
 
   Lease(long number, Client client, long endNanos) {
     this.number = number;
     this.client = client;
     this.endNanos = endNanos;
+  }
+
+  /// Its end or another moment, whichever is later.
+  long endOr(long nanos) {
+    return endNanos - nanos > 0 ? endNanos : nanos;
   }
 
   boolean over(long nowNanos) {

@@ -14,17 +14,18 @@ import java.util.zip.CRC32C;
 /// What is delegated: an inode with everything that is stored under its number, a directory's names
 /// among it; or less than that: the way through a directory, or a single name in one, which stay as
 /// they are while other names come and go; or that a directory has no other names than it has,
-/// which stays so while names go.
+/// which stays so while names go; or the row of the namespace, whose key opens its files.
 ///
 /// @param mark an inode's number, or that with some of the highest bits set. Clients only compare
 ///   it
 public record Subject(int namespace, long mark) {
   private static final int NO_NAMESPACE = -1;
   private static final int BYTES = Integer.BYTES + Long.BYTES;
+  private static final long NO_INODE = 0;
   private static final long WAY = 1L << 62;
   private static final long NAME = 1L << 63;
 
-  /// The inode that a row belongs to, if it belongs to one.
+  /// The inode or namespace that a row belongs to, if it belongs to one.
   static Optional<Subject> of(RowKey<?> key) {
     return of(key.table(), key.bytes());
   }
@@ -105,6 +106,9 @@ public record Subject(int namespace, long mark) {
 
   /// @param bytes a row's key, or the beginning of one
   static Optional<Subject> of(Table table, byte[] bytes) {
+    if (table == Table.NAMESPACE && bytes.length == Integer.BYTES) {
+      return Optional.of(new Subject(ByteBuffer.wrap(bytes).getInt(), NO_INODE));
+    }
     boolean under =
         table == Table.INODE
             || table == Table.DENTRY

@@ -1,8 +1,7 @@
 package io.skerry.metadata.raft.delegation;
 
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -11,7 +10,9 @@ import java.util.Set;
 public final class Wait {
   final Set<Subject> subjects;
   final Set<Lease> pending = new HashSet<>();
-  final List<Runnable> asks = new ArrayList<>();
+
+  /// What each client is asked for if the command is parked; without subjects: everything.
+  final Map<Lease, Set<Subject>> wanted;
 
   /// No earlier than this, whoever answers.
   long notBeforeNanos;
@@ -19,16 +20,17 @@ public final class Wait {
   /// When everybody's lease has run out.
   long endNanos;
 
-  boolean over;
   Optional<Runnable> resume = Optional.empty();
 
-  Wait(Set<Subject> subjects, long notBeforeNanos) {
+  Wait(Set<Subject> subjects, Map<Lease, Set<Subject>> wanted, long notBeforeNanos) {
     this.subjects = subjects;
+    this.wanted = wanted;
     this.notBeforeNanos = notBeforeNanos;
     this.endNanos = notBeforeNanos;
   }
 
-  /// The clock's nanoseconds at which {@link DelegationTable#expire} is to be called.
+  /// The clock's nanoseconds at which {@link DelegationTable#expire} is to be called, once the
+  /// command is parked.
   public long endNanos() {
     return endNanos;
   }

@@ -39,7 +39,8 @@ class DelegationTableTest {
 
   private final Scene scene = new Scene();
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
-  private final DelegationTable table = new DelegationTable(() -> now, Runnable::run);
+  private final DelegationTable table =
+      new DelegationTable(() -> now, Runnable::run, Long.MAX_VALUE);
   private final Told alice = new Told();
   private final Told bob = new Told();
 

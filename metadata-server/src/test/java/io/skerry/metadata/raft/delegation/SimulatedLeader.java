@@ -60,7 +60,7 @@ final class SimulatedLeader {
     this.time = time;
     this.random = random;
     this.store = store;
-    this.table = new DelegationTable(time::nanos, task -> time.within(2, task));
+    this.table = new DelegationTable(time::nanos, task -> time.within(2, task), Long.MAX_VALUE);
     table.lead(term, earlier ? DelegationTable.LEASE : Duration.ZERO);
   }
 
