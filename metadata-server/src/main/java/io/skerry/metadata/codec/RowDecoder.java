@@ -228,7 +228,8 @@ final class RowDecoder {
         r.getAnsweredBelow(),
         r.getOpenedAtMillis(),
         r.getDelegations(),
-        r.getLocks());
+        r.getLocks(),
+        r.getAwaitedInList());
   }
 
   private static Row outcome(OutcomeRow r) {

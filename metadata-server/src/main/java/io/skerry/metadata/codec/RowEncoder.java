@@ -326,6 +326,7 @@ final class RowEncoder {
         .setOpenedAtMillis(r.openedAtMillis())
         .setDelegations(r.delegations())
         .setLocks(r.locks())
+        .addAllAwaitedIn(r.awaitedIn())
         .build();
   }
 

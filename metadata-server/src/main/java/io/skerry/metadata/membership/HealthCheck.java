@@ -112,6 +112,7 @@ public final class HealthCheck {
                 pauses.activities().stream(),
                 progress.words().filter(it -> !problems.isEmpty()).stream(),
                 repair.movement().stream(),
+                repair.awaited().stream(),
                 repair.crowding().stream(),
                 held.stream(),
                 compaction.activity().stream(),

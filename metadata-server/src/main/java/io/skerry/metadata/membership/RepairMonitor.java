@@ -24,6 +24,9 @@ public final class RepairMonitor {
   /// A writer that began before a member left has this long to commit, at least.
   private static final Duration SETTLE_MIN = Duration.ofSeconds(60);
 
+  /// And at most, if it says that it needs the member: nobody keeps a node for ever.
+  private static final Duration AWAITED_MAX = Duration.ofDays(1);
+
   /// For so long a node that was away counts as just back.
   private static final Duration BACK = Duration.ofMinutes(10);
 
@@ -92,12 +95,16 @@ public final class RepairMonitor {
     }
     return RepairFacts.of(
         groups.data(),
-        facts ->
-            RepairPlanner.plan(
-                rows.nodes(),
-                rows.placementGroups(),
-                new RepairPlanner.Sight(
-                    ledger::out, facts::finished, group -> settled(group, facts))));
+        facts -> RepairPlanner.plan(rows.nodes(), rows.placementGroups(), sight(facts)));
+  }
+
+  private RepairPlanner.Sight sight(RepairFacts facts) {
+    AwaitedWriters writers = new AwaitedWriters(facts);
+    return new RepairPlanner.Sight(
+        ledger::out,
+        facts::finished,
+        group -> settled(group, facts),
+        group -> unchangedFor(group).compareTo(AWAITED_MAX) < 0 && writers.need(group));
   }
 
   private void noteDown(List<Node> nodes) {
@@ -118,13 +125,16 @@ public final class RepairMonitor {
   /// Whether writers of the time before the last change are through: nobody has a chunk left from
   /// then, or they had as long as a lost node has.
   private boolean settled(PlacementGroup group, RepairFacts facts) {
-    Seen known = seen.get(group.id());
-    if (known == null || known.epoch() != group.epoch()) {
-      return false;
-    }
-    Duration same = Duration.ofNanos(System.nanoTime() - known.atNanos());
+    Duration same = unchangedFor(group);
     Duration out = ledger.nodeOut();
     Duration settle = out.compareTo(SETTLE_MIN) < 0 ? out : SETTLE_MIN;
     return same.compareTo(settle) >= 0 && (same.compareTo(out) >= 0 || !facts.writtenBefore(group));
+  }
+
+  private Duration unchangedFor(PlacementGroup group) {
+    Seen known = seen.get(group.id());
+    return known == null || known.epoch() != group.epoch()
+        ? Duration.ZERO
+        : Duration.ofNanos(System.nanoTime() - known.atNanos());
   }
 }

@@ -65,7 +65,45 @@ final class RepairReport {
     String what =
         "draining, a member of %d placement groups, %d copies still to be made elsewhere"
             .formatted(groupsOf(node).size(), replacements(left));
-    return Optional.of(drain(node, what, left, this::sound));
+    HealthCheck.Problem problem = drain(node, what, left, this::sound);
+    return Optional.of(
+        awaited(left)
+            .filter(writers -> problem.todo().isEmpty())
+            .map(
+                writers ->
+                    new HealthCheck.Problem(
+                        problem.subject(),
+                        what,
+                        problem.doing() + "; " + writers,
+                        "if that is too long: have those files closed; or stop the node, and their"
+                            + " writes fail"))
+            .orElse(problem));
+  }
+
+  /// That members which leave or move wait for writers; empty while none does.
+  Optional<String> awaited() {
+    return awaited(rows.placementGroups());
+  }
+
+  private Optional<String> awaited(List<PlacementGroup> of) {
+    return RepairFacts.of(groups.data(), facts -> awaited(of, new AwaitedWriters(facts)));
+  }
+
+  private static Optional<String> awaited(List<PlacementGroup> of, AwaitedWriters writers) {
+    List<PlacementGroup> waiting =
+        of.stream().filter(group -> !writers.in(group).isEmpty()).toList();
+    if (waiting.isEmpty()) {
+      return Optional.empty();
+    }
+    String who =
+        waiting.stream()
+            .flatMap(group -> writers.in(group).stream())
+            .distinct()
+            .limit(NAMED_MAX)
+            .collect(Collectors.joining(", "));
+    return Optional.of(
+        "members that leave %s wait, for a day at most, until open files of %s are committed"
+            .formatted(named(waiting), who));
   }
 
   /// @param left the groups that the node has not been replaced in

@@ -128,6 +128,12 @@ public record PlacementGroup(
         .toList();
   }
 
+  /// Whether a chunk on these nodes can be committed now, but not once those who leave are gone.
+  public boolean reliesOnLeaving(List<Integer> stored, int minCopies) {
+    return writers().stream().filter(stored::contains).count() < minCopies
+        && holders().stream().filter(stored::contains).count() >= minCopies;
+  }
+
   /// Members that have a chunk which was written in this epoch, but for their debts.
   public List<Integer> having(int written) {
     return members.stream()

@@ -54,10 +54,20 @@ public final class RepairPlanner {
   /// @param swept whether nothing remains to be done for a member that is filling or surplus
   /// @param settled whether a group has been as it is for long enough that writers of the time
   ///   before are through
+  /// @param awaited whether a writer is known to need the members that leave all the same
   public record Sight(
       IntPredicate out,
       BiPredicate<PlacementGroup, Member> swept,
-      Predicate<PlacementGroup> settled) {}
+      Predicate<PlacementGroup> settled,
+      Predicate<PlacementGroup> awaited) {
+    /// One in which no writer is awaited.
+    public Sight(
+        IntPredicate out,
+        BiPredicate<PlacementGroup, Member> swept,
+        Predicate<PlacementGroup> settled) {
+      this(out, swept, settled, group -> false);
+    }
+  }
 
   private RepairPlanner(List<Node> known, List<PlacementGroup> groups, Sight sight) {
     this.sight = sight;
@@ -365,9 +375,12 @@ public final class RepairPlanner {
       if (leaving.isEmpty() || up < copies || !sight.settled().test(group)) {
         return;
       }
+      boolean awaited = sight.awaited().test(group);
       for (Member member : leaving) {
+        // What a lost node has confirmed is no copy that a commit should count.
+        boolean needed = awaited && !sight.out().test(member.node());
         // One that begins to leave now has writers that are not yet through.
-        if (member.since() <= group.epoch()) {
+        if (member.since() <= group.epoch() && !needed) {
           turn(member, State.SURPLUS);
         }
       }

@@ -2,11 +2,14 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.authority.KeyRing;
+import io.skerry.metadata.command.AwaitSession;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.OpenSession;
+import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
@@ -24,14 +27,18 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.rpc.UncommittedCopies;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import java.util.List;
 import java.util.Optional;
 
-/// Leases of clients over the wire. Renewing writes nothing.
+/// Leases of clients over the wire. Renewing writes nothing, but for when members of placement
+/// groups begin or cease to wait for the session.
 public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
   private static final int CLOSED_MAX = 1_000;
+  private static final int UNCOMMITTED_MAX = 4_096;
 
   private final Access access;
   private final GroupCalls calls;
@@ -115,10 +122,36 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
       throw new Failure(ErrorCode.SESSION_LOST, "session " + id + " has ended");
     }
+    noteAwaited(replica, caller, own.get(), request.getUncommittedList());
     return RenewSessionReply.newBuilder()
         .setLeaseMillis(leases.leaseMillis())
         .setRestMillis(rests ? leases.restMillis() : 0)
         .build();
+  }
+
+  /// The renewal does not depend on the command: if that fails, the next one finds the row as it
+  /// was.
+  private void noteAwaited(
+      GroupReplica replica, Caller caller, Session session, List<UncommittedCopies> uncommitted) {
+    RootRows rows = access.rows();
+    List<Integer> groups =
+        uncommitted.stream()
+            .limit(UNCOMMITTED_MAX)
+            .filter(copies -> reliesOnLeaving(rows, copies))
+            .map(UncommittedCopies::getPg)
+            .distinct()
+            .sorted()
+            .toList();
+    if (!groups.equals(session.awaitedIn()) && rows.formatLevel() >= FormatLevel.FOURTH) {
+      AwaitSession command = new AwaitSession(caller, session.id(), groups);
+      var _ = replica.submit(new Submission(caller, Optional.empty(), command));
+    }
+  }
+
+  private static boolean reliesOnLeaving(RootRows rows, UncommittedCopies copies) {
+    return rows.placementGroup(copies.getPg())
+        .filter(group -> group.reliesOnLeaving(copies.getNodesList(), copies.getMinCopies()))
+        .isPresent();
   }
 
   @Override

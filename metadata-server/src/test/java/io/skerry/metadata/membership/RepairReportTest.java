@@ -2,9 +2,12 @@ package io.skerry.metadata.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.AwaitSession;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
@@ -13,14 +16,17 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// What operators are told of repair. Nodes 1 and 2 are full members; node 3 is to go.
@@ -54,6 +60,36 @@ class RepairReportTest {
     assertEquals("", advice(group(1, State.LEAVING, State.FULL)));
     assertTrue(
         advice(group(1, State.LEAVING, State.SURPLUS, State.FULL)).contains("add a storage node"));
+  }
+
+  @Test
+  void aChunkReliesOnWhoLeavesIfThatMakesTheDifference() {
+    PlacementGroup group = group(1, State.MOVING, State.FULL, State.SURPLUS);
+    assertTrue(group.reliesOnLeaving(List.of(1, 3), 2));
+    assertTrue(group.reliesOnLeaving(List.of(1, 2, 3), 3));
+    assertFalse(group.reliesOnLeaving(List.of(1, 2, 3), 2), "enough stay");
+    assertFalse(group.reliesOnLeaving(List.of(3, 5), 2), "it is too late");
+  }
+
+  @Test
+  void aWriterIsAwaitedUntilAFullMemberHasItsChunk() throws RejectedException {
+    PlacementGroup group = group(1, State.LEAVING, State.FULL);
+    Allocation given = new Allocation(7, chunk(1), Scene.NAMESPACE, 1, 1);
+    state.put(new Session(7, "user/alice", 0, 0));
+    state.put(given);
+    assertFalse(new AwaitedWriters(facts).need(group), "it may never be used");
+    AwaitSession foreign = new AwaitSession(Scene.BOB, 7, List.of(1));
+    assertThrows(RejectedException.class, () -> foreign.decide(state));
+
+    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1, 2)).decide(state);
+    assertEquals(Set.of("user/alice"), new AwaitedWriters(facts).in(group));
+    assertFalse(new AwaitedWriters(facts).need(group(2, State.LEAVING)), "it has no chunk there");
+
+    state.delete(given.key());
+    group.full().forEach(node -> state.put(new Debt(node, 1, chunk(1))));
+    assertTrue(new AwaitedWriters(facts).need(group), "committed, and only on who leaves");
+    state.delete(Debt.key(4, 1, chunk(1)));
+    assertFalse(new AwaitedWriters(facts).need(group));
   }
 
   @Test

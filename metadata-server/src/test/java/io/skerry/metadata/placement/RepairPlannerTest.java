@@ -30,6 +30,7 @@ class RepairPlannerTest {
   private final Set<Integer> out = new TreeSet<>();
   private boolean swept;
   private boolean settled;
+  private boolean awaited;
 
   private static Node node(int id, String site, boolean up, Node.Duty duty) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
@@ -89,7 +90,8 @@ class RepairPlannerTest {
   }
 
   private RepairPlanner.Sight sight() {
-    return new RepairPlanner.Sight(out::contains, (group, member) -> swept, group -> settled);
+    return new RepairPlanner.Sight(
+        out::contains, (group, member) -> swept, group -> settled, group -> awaited);
   }
 
   @Test
@@ -141,6 +143,18 @@ class RepairPlannerTest {
     assertEquals("1 2 3:moving 4", next("1 2 3:moving 4:filling"), "writers of before come first");
     settled = true;
     assertEquals("1 2 3:surplus 4", next("1 2 3:moving 4"));
+  }
+
+  @Test
+  void membersThatAWriterNeedsStayUnlessTheyAreLost() {
+    up(1, 4, 5);
+    draining(2);
+    lost(3);
+    settled = true;
+    awaited = true;
+    assertEquals("1 2:leaving 3:surplus 4 5", next("1 2:leaving 3:leaving 4 5"));
+    awaited = false;
+    assertEquals("1 2:surplus 3:surplus 4 5", next("1 2:leaving 3:surplus 4 5"));
   }
 
   @Test

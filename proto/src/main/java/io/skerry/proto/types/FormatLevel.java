@@ -13,7 +13,7 @@ public final class FormatLevel {
   /// Sites of namespaces that change, first quotas that are counted in the background.
   public static final int THIRD = 3;
 
-  /// A pause of the comparing of digests.
+  /// A pause of the comparing of digests, sessions that members of placement groups wait for.
   public static final int FOURTH = 4;
 
   /// The highest that this version has.

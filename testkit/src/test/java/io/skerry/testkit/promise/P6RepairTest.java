@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClusterDescription;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -45,6 +48,9 @@ class P6RepairTest {
   /// Enough to fill every node by more than twice that.
   private static final int LARGE_FILES = 60;
 
+  /// The content of files that stay open: a whole chunk, and a part of the next.
+  private static final int UPLOAD = -1;
+
   /// Between two files, so that the servers have the machine for themselves.
   private static final Duration PACE = Duration.ofMillis(50);
 
@@ -67,6 +73,7 @@ class P6RepairTest {
             .withStorage(4)
             .withSetting("nodeLeaseMillis", 3_000)
             .withSetting("nodeOutMillis", OUT_MILLIS)
+            .withSetting("sessionLeaseMillis", 6_000) // renewed twice within OUT_MILLIS
             .withSetting("holdMillis", 4_000)
             .withSetting("balancePercent", BAND)
             .withCapacity(CAPACITY)
@@ -80,7 +87,7 @@ class P6RepairTest {
 
       aNodeInMaintenanceIsWaitedFor(cluster, admin);
       aLostNodeIsReplaced(cluster, admin);
-      aDrainedNodeIsReplaced(cluster, admin);
+      aDrainedNodeIsReplaced(cluster, alice, admin);
 
       enough.set(true);
       writer.join(PATIENCE);
@@ -123,8 +130,12 @@ class P6RepairTest {
     assertTrue(node(admin, "s1").isEmpty());
   }
 
-  private void aDrainedNodeIsReplaced(LocalCluster cluster, Skerry admin) throws Exception {
+  private void aDrainedNodeIsReplaced(LocalCluster cluster, Skerry alice, Skerry admin)
+      throws Exception {
     assertRefused(List.of("node", "drain", "s2"), "3 copies need 3 other storage nodes");
+    admin.cluster().createNamespace(NamespaceSpec.of("all").withOwner("alice").withCopies(3, 3));
+    FileWriter needsAll = upload(alice, "/all/slow");
+    FileWriter needsTwo = upload(alice, "/demo/slow");
     cluster.addStorageNode();
     cluster.awaitStorageNodesUp(4);
     assertRefused(List.of("node", "drain", "nobody"), "no storage node \"nobody\"");
@@ -138,14 +149,33 @@ class P6RepairTest {
     assertDone(List.of("node", "drain", "s2"), "draining s2");
     assertDone(List.of("node", "list"), "up, draining");
     assertDone(List.of("explain", "s2"), "draining");
+    anUploadThatNeedsTheNodeIsWaitedFor(admin, needsAll);
     await()
         .atMost(PATIENCE)
         .pollInterval(POLL)
         .until(() -> cli.run(List.of("node", "remove", "s2")).exitCode() == 0);
     cluster.kill("s2");
+    needsTwo.close(); // it has kept nobody waiting
     awaitHealthy(admin);
     assertTrue(node(admin, "s2").isEmpty());
     assertRefused(List.of("node", "resume", "s2"), "no storage node \"s2\"");
+  }
+
+  /// Begins a file whose first chunk is on each of the three nodes.
+  private FileWriter upload(Skerry alice, String path) throws SkerryException {
+    CreateOptions options = CreateOptions.defaults().appearingAtCommit().withAllReceipts();
+    FileWriter writer = alice.files().create(path, options);
+    writer.write(content(UPLOAD));
+    written.put(path, UPLOAD);
+    return writer;
+  }
+
+  private void anUploadThatNeedsTheNodeIsWaitedFor(Skerry admin, FileWriter upload)
+      throws SkerryException {
+    await().atMost(PATIENCE).pollInterval(POLL).during(LONG_OUT).until(() -> !filling(admin));
+    String explained = cli.run(List.of("explain", "s2")).out();
+    upload.close();
+    assertTrue(explained.contains("until open files of user/alice are committed"), explained);
   }
 
   private void oldDataMovesToANewNode(LocalCluster cluster, Skerry alice, Skerry admin)
@@ -226,6 +256,9 @@ class P6RepairTest {
 
   /// Too large to be kept with the metadata.
   private static int lengthOf(int i) {
+    if (i == UPLOAD) {
+      return (16 << 20) + 1_000;
+    }
     return i % 8 == 0 ? 1_500_000 : 70_000 + 37 * (i % 1000);
   }
 

@@ -16,6 +16,7 @@ final class ChunkSupply {
   private final DataContext context;
   private final RemotePath path;
   private final Deque<PlacedChunk> ready = new ArrayDeque<>();
+  private final Uploads uploads;
   private final int minCopies;
   private int nextBatch = 1;
 
@@ -23,7 +24,13 @@ final class ChunkSupply {
     this.context = context;
     this.path = path;
     this.minCopies = handle.minCopies();
+    this.uploads = new Uploads(context.calls().writers(), path.namespace());
     ready.addAll(handle.chunks());
+  }
+
+  /// What has become of those that were taken.
+  Uploads uploads() {
+    return uploads;
   }
 
   /// A chunk whose grant is fresh and whose members seem well.

@@ -9,6 +9,7 @@ import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayTarget;
+import io.skerry.proto.rpc.UncommittedCopies;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -303,6 +304,25 @@ final class ChunkUpload {
   boolean allReceived() {
     synchronized (monitor) {
       return received() == members.size();
+    }
+  }
+
+  /// Whether every member has confirmed or failed.
+  boolean over() {
+    synchronized (monitor) {
+      return members.stream().noneMatch(MemberStream::live);
+    }
+  }
+
+  /// The members that have confirmed or may still do so, if they are enough.
+  Optional<UncommittedCopies> copies() {
+    UncommittedCopies.Builder copies =
+        UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minCopies());
+    synchronized (monitor) {
+      members.stream()
+          .filter(stream -> stream.failure().isEmpty())
+          .forEach(stream -> copies.addNodes(stream.member().node()));
+      return viable() ? Optional.of(copies.build()) : Optional.empty();
     }
   }
 

@@ -9,6 +9,7 @@ import io.skerry.client.metadata.Cacheable;
 import io.skerry.client.metadata.MetadataCalls;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.metadata.StatusTranslation;
+import io.skerry.client.metadata.Writers;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.AllocateChunksRequest;
 import io.skerry.proto.rpc.CloseForWriteRequest;
@@ -214,6 +215,10 @@ public final class ContentCalls {
   /// Whether the session that a chunk was given to can still commit it.
   boolean lives(RemotePath path, PlacedChunk chunk) {
     return calls.lives(path.namespace(), chunk.session());
+  }
+
+  Writers writers() {
+    return calls.writers();
   }
 
   /// Returns if the client may rely on its locks on a file, if it has any.

@@ -256,6 +256,7 @@ public final class ContentWriter {
 
   private void commit(GivenAttributes given) throws SkerryException, InterruptedException {
     commits.commit(stored, given, closed && hold.end());
+    commits.supply().uploads().clear();
     stored.clear();
     written.clear();
   }
@@ -332,6 +333,7 @@ public final class ContentWriter {
   private void abandonChunks() {
     filling.ifPresent(PendingChunk::abandon);
     waiting.ifPresent(PendingChunk::abandon);
+    commits.supply().uploads().clear();
     filling = Optional.empty();
     waiting = Optional.empty();
   }

@@ -173,14 +173,18 @@ final class PendingChunk {
     SealedChunk chunk = sealed.get();
     if (upload.isEmpty()) {
       PlacedChunk place = placed.orElseThrow();
-      upload =
-          Optional.of(
-              ChunkUpload.start(
-                  place, context.nodes(), handle.terms(), context.nodes().routes(place.members())));
+      begun(
+          ChunkUpload.start(
+              place, context.nodes(), handle.terms(), context.nodes().routes(place.members())));
       sendOn(chunk.frames().get(0));
     }
     sendOn(chunk.add(plain, from, count));
     memory.frameFilled();
+  }
+
+  private void begun(ChunkUpload attempt) {
+    upload = Optional.of(attempt);
+    supply.uploads().add(attempt);
   }
 
   /// A failed attempt stays failed; settling stores everything again.
@@ -214,9 +218,7 @@ final class PendingChunk {
     }
     SealedChunk chunk = sealed.orElseThrow();
     if (upload.isEmpty()) {
-      upload =
-          Optional.of(
-              ChunkUpload.put(placed.orElseThrow(), context.nodes(), handle.terms(), chunk));
+      begun(ChunkUpload.put(placed.orElseThrow(), context.nodes(), handle.terms(), chunk));
     } else if (upload.get().viable()) {
       upload.get().end(chunk.sum());
     }
@@ -254,7 +256,7 @@ final class PendingChunk {
     if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
       last.cancel(); // the chunk may have gone with that session; its bytes are still here
       last = again(Set.of());
-      upload = Optional.of(last);
+      begun(last);
     }
     Optional<List<Receipt>> receipts = last.receipts();
     Set<Integer> failed = new TreeSet<>();
@@ -272,7 +274,7 @@ final class PendingChunk {
       }
       pause.take(deadline);
       last = again(failed);
-      upload = Optional.of(last);
+      begun(last);
       receipts = last.receipts();
     }
     return stored(last.placed(), receipts.get());

@@ -148,6 +148,11 @@ public final class MetadataCalls {
     return sessions.lives(namespace, session);
   }
 
+  /// Those that the sessions tell of.
+  public Writers writers() {
+    return sessions.writers();
+  }
+
   /// Returns if the client may rely on its locks on a file, if it has any.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
     sessions.requireLocks(path, inode);

@@ -40,6 +40,7 @@ public final class Sessions implements AutoCloseable {
   private final MetadataRouter router;
   private final boolean delegations;
   private final HeldLocks held = new HeldLocks();
+  private final Writers writers = new Writers();
   private final Map<String, Session> live = new ConcurrentHashMap<>();
   private final Map<String, Object> locks = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
@@ -150,6 +151,10 @@ public final class Sessions implements AutoCloseable {
 
   HeldLocks heldLocks() {
     return held;
+  }
+
+  Writers writers() {
+    return writers;
   }
 
   Duration callTimeout() {
@@ -280,7 +285,7 @@ public final class Sessions implements AutoCloseable {
     }
     try {
       long millis = session.leaseMillis() / RENEWALS_IN_LEASE;
-      if (!session.rests()) {
+      if (!session.rests() || !writers.uncommitted(session.scope()).isEmpty()) {
         callRenew(session, Deadline.after(millis, TimeUnit.MILLISECONDS));
       }
     } catch (CallFailedException e) {
@@ -305,6 +310,7 @@ public final class Sessions implements AutoCloseable {
                 SessionServiceGrpc.getRenewSessionMethod(),
                 RenewSessionRequest.newBuilder()
                     .setIdle(session.idle(sent))
+                    .addAllUncommitted(writers.uncommitted(session.scope()))
                     .setGroup(session.group())
                     .setSession(session.id())
                     .build(),

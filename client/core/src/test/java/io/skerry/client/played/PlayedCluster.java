@@ -12,7 +12,7 @@ import java.util.List;
 public final class PlayedCluster implements AutoCloseable {
   private final TestAuthority authority = new TestAuthority();
   private final PlayedFiles files = new PlayedFiles();
-  private final PlayedSessions sessions = new PlayedSessions(20_000);
+  private final PlayedSessions sessions;
   private final PlayedTasks tasks = new PlayedTasks();
   private final List<PlayedStorage> storages = new ArrayList<>();
   private final List<PlayedServer> servers = new ArrayList<>();
@@ -20,6 +20,11 @@ public final class PlayedCluster implements AutoCloseable {
   private final Skerry skerry;
 
   public PlayedCluster() throws Exception {
+    this(new PlayedSessions(20_000));
+  }
+
+  public PlayedCluster(PlayedSessions sessions) throws Exception {
+    this.sessions = sessions;
     for (int node = 1; node <= 3; node++) {
       addStorage();
     }

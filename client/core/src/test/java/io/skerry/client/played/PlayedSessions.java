@@ -19,10 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Gives out sessions 1, 2, 3 ... and counts what happens to them.
 public final class PlayedSessions extends SessionServiceImplBase {
   private final AtomicInteger opened = new AtomicInteger();
-  private final AtomicInteger renewed = new AtomicInteger();
+  private final List<RenewSessionRequest> renewals = new CopyOnWriteArrayList<>();
   private final AtomicInteger ended = new AtomicInteger();
   private final List<HoldFilesRequest> holds = new CopyOnWriteArrayList<>();
   private final int leaseMillis;
+  private volatile int restMillis;
   private volatile ServerList servers = ServerList.getDefaultInstance();
 
   public PlayedSessions(int leaseMillis) {
@@ -39,7 +40,16 @@ public final class PlayedSessions extends SessionServiceImplBase {
   }
 
   public int renewed() {
-    return renewed.get();
+    return renewals.size();
+  }
+
+  public List<RenewSessionRequest> renewals() {
+    return renewals;
+  }
+
+  /// Idle sessions may be silent for so long.
+  public void rest(int millis) {
+    restMillis = millis;
   }
 
   public int ended() {
@@ -76,8 +86,12 @@ public final class PlayedSessions extends SessionServiceImplBase {
 
   @Override
   public void renewSession(RenewSessionRequest request, StreamObserver<RenewSessionReply> answer) {
-    renewed.incrementAndGet();
-    answer.onNext(RenewSessionReply.newBuilder().setLeaseMillis(leaseMillis).build());
+    renewals.add(request);
+    answer.onNext(
+        RenewSessionReply.newBuilder()
+            .setLeaseMillis(leaseMillis)
+            .setRestMillis(restMillis)
+            .build());
     answer.onCompleted();
   }
 
