@@ -14,7 +14,9 @@ import java.util.Optional;
 ///
 /// @param beforeNanos what was removed earlier than this goes
 /// @param rowsMax things that go at most
-public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int rowsMax)
+/// @param witness number of something whose time is over, or 0: what came before it is older still,
+///   and goes though a clock that was ahead has dated it in the future
+public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int rowsMax, long witness)
     implements Command {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -23,6 +25,11 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
 
   /// Numbers of things that have left the trash in front of the oldest, after which it is noted.
   private static final long HOLES_MAX = 10_000;
+
+  /// By dates alone.
+  public ExpireTrash(long nowNanos, int namespace, long beforeNanos, int rowsMax) {
+    this(nowNanos, namespace, beforeNanos, rowsMax, 0);
+  }
 
   /// Whether the trash of a namespace is known to hold nothing.
   public static boolean empty(StateReader state, int namespace) {
@@ -38,13 +45,42 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace.id());
     long before = nowNanos - namespace.trashSeconds() * NANOS_PER_SECOND;
     List<Trashed> oldest = state.scan(Trashed.after(namespace.id(), gone), 1);
+    long witness =
+        oldest.stream()
+            .filter(row -> row.removedNanos() > nowNanos)
+            .flatMap(row -> firstOfThePast(state, row, nowNanos).stream())
+            .filter(row -> row.removedNanos() < before)
+            .mapToLong(Trashed::number)
+            .findFirst()
+            .orElse(0);
     boolean due =
         oldest.isEmpty()
+            || witness > 0
             || oldest.get(0).removedNanos() < before
             || oldest.get(0).number() - gone > HOLES_MAX;
     return due
-        ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ROWS))
+        ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ROWS, witness))
         : Optional.empty();
+  }
+
+  /// What follows the things from this one on that are dated in the future, by halving. If a clock
+  /// was ahead several times, it may be what follows a later run of them.
+  private static Optional<Trashed> firstOfThePast(StateReader state, Trashed ahead, long nowNanos) {
+    Optional<Trashed> past = Optional.empty();
+    long low = ahead.number();
+    long high = last(state, Counter.Kind.TRASH, ahead.namespace());
+    while (low < high) {
+      long middle = low + (high - low) / 2;
+      Optional<Trashed> found =
+          state.scan(Trashed.after(ahead.namespace(), middle), 1).stream().findFirst();
+      if (found.isPresent() && found.get().removedNanos() > nowNanos) {
+        low = found.get().number();
+      } else {
+        past = found.isPresent() ? found : past;
+        high = middle;
+      }
+    }
+    return past;
   }
 
   @Override
@@ -55,12 +91,12 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     Trash trash = new Trash(state, nowNanos);
     List<Trashed> oldest = state.scan(Trashed.after(namespace, gone), rowsMax);
     boolean all = oldest.size() < rowsMax;
-    boolean emptied = all && oldest.stream().allMatch(row -> row.removedNanos() < beforeNanos);
+    boolean emptied = all && oldest.stream().allMatch(this::over);
     if (TrashRoom.noted(state, namespace) && (enough || emptied)) {
       TrashRoom.forget(state, namespace);
     }
     for (Trashed row : oldest) {
-      if (row.removedNanos() >= beforeNanos) {
+      if (!over(row)) {
         return went(state, gone, row.number() - 1, 0);
       }
       trash.discard(row);
@@ -68,6 +104,11 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     long through =
         all ? last(state, Counter.Kind.TRASH, namespace) : oldest.get(oldest.size() - 1).number();
     return went(state, gone, through, all ? 0 : 1);
+  }
+
+  private boolean over(Trashed row) {
+    return row.removedNanos() < beforeNanos
+        || (row.removedNanos() > nowNanos && row.number() < witness);
   }
 
   /// Nobody has to look any more for what is not there up to this number.

@@ -9,12 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// For whom the trash makes room.
+/// For whom the trash makes room, and what wrong clocks do to it.
 class TrashExpiryTest {
+  private static final long HOUR = 3_600_000_000_000L;
+  private static final long YEAR = 365 * 24 * HOUR;
+
   private final Scene scene = new Scene();
   private final TrashScene trash = new TrashScene(scene);
 
@@ -56,5 +60,48 @@ class TrashExpiryTest {
     refuse("d");
     scene.done(new ExpireTrash(scene.tick(), NAMESPACE, 1, 500));
     assertEquals(1, wanted());
+  }
+
+  @Test
+  void whatAClockDatedFarAheadGoesWithWhatWasRemovedAfterIt() {
+    long now = scene.tick();
+    for (int i = 0; i < 600; i++) {
+      removeAt(now + YEAR, "ahead" + i);
+    }
+    removeAt(now, "next");
+    for (int i = 0; i < 700; i++) {
+      removeAt(now + HOUR / 2, "young" + i);
+    }
+    removeAt(now + YEAR, "again");
+
+    assertEquals(1_302, leftAt(now + HOUR).size(), "nothing is known to be old enough");
+    List<String> left = leftAt(now + HOUR + 1);
+    assertEquals(701, left.size());
+    assertEquals("/young0", left.getLast());
+    assertEquals(List.of("/again"), leftAt(now + 2 * HOUR));
+  }
+
+  @Test
+  void aClockThatIsFarBehindEndsNothing() {
+    long now = scene.tick();
+    removeAt(now, "right");
+    removeAt(now - YEAR, "behind");
+
+    assertEquals(List.of("/behind", "/right"), leftAt(now - YEAR + HOUR / 2));
+    assertEquals(List.of("/behind", "/right"), leftAt(now + HOUR / 2));
+  }
+
+  private void removeAt(long nanos, String name) {
+    scene.file(ALICE, name, 0644);
+    scene.done(new DeleteTree(nanos, ALICE, at(name)));
+  }
+
+  /// Newest first, when all steps are done that are due.
+  private List<String> leftAt(long nanos) {
+    Namespace namespace = scene.store().get(Namespace.key(NAMESPACE)).orElseThrow();
+    for (int step = 0; step < 3; step++) {
+      ExpireTrash.due(scene.store(), namespace, nanos).ifPresent(scene::done);
+    }
+    return trash.listed(ADMIN, "");
   }
 }

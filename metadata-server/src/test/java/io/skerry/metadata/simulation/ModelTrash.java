@@ -191,7 +191,9 @@ final class ModelTrash {
   void expire(ExpireTrash c) {
     List<Long> due = new ArrayList<>();
     for (Map.Entry<Long, Thing> oldest : things.entrySet()) {
-      if (due.size() == c.rowsMax() || oldest.getValue().removedNanos >= c.beforeNanos()) {
+      long removed = oldest.getValue().removedNanos;
+      boolean outlived = removed > c.nowNanos() && oldest.getKey() < c.witness();
+      if (due.size() == c.rowsMax() || (removed >= c.beforeNanos() && !outlived)) {
         break;
       }
       due.add(oldest.getKey());

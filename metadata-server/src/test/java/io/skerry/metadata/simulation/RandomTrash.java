@@ -47,9 +47,12 @@ final class RandomTrash {
         : numbers.get(random.nextInt(numbers.size()));
   }
 
-  /// The service looks for what is old enough.
+  /// The service looks for what is old enough, at times by a clock that was set back.
   ExpireTrash expiry(long now) {
     long age = random.nextInt(3_000) * 1_000_000L;
-    return new ExpireTrash(now, Scene.NAMESPACE, now - age, 1 + random.nextInt(5));
+    int rows = 1 + random.nextInt(5);
+    long witness = trash.numbers().stream().skip(2).findFirst().orElse(0L);
+    long clock = rows == 5 ? now - age : now;
+    return new ExpireTrash(clock, Scene.NAMESPACE, now - age, rows, witness);
   }
 }
