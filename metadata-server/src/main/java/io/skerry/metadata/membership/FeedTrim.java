@@ -8,7 +8,9 @@ import io.skerry.metadata.raft.View;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
@@ -16,9 +18,14 @@ import java.util.concurrent.TimeoutException;
 final class FeedTrim {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+  /// Rows that one run weighs: more than a group commits meanwhile, and under a second of work for
+  /// a new leader.
+  private static final int ROWS_MAX = 100_000;
+
   private final GroupReplica replica;
   private final FeedRetention retention;
   private final InstantSource clock;
+  private final Map<Integer, FeedScale> scales = new HashMap<>();
 
   FeedTrim(GroupReplica replica, FeedRetention retention, InstantSource clock) {
     this.replica = replica;
@@ -39,9 +46,13 @@ final class FeedTrim {
     Instant now = clock.instant();
     long nowNanos = now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
     List<TrimFeed> due = new ArrayList<>();
+    int rows = ROWS_MAX;
     try (View view = replica.appliedView()) {
       for (Namespace namespace : view.scan(Namespace.all(), Integer.MAX_VALUE)) {
-        long through = retention.through(view, namespace.id(), nowNanos);
+        FeedScale scale =
+            scales.computeIfAbsent(namespace.id(), id -> new FeedScale(id, retention.bytes()));
+        rows -= scale.weigh(view, rows);
+        long through = Math.max(scale.through(), retention.through(view, namespace.id(), nowNanos));
         if (through > FeedRetention.Extent.of(view, namespace.id()).trimmed()) {
           due.add(new TrimFeed(namespace.id(), through));
         }

@@ -2,6 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// What one batch of commands has done to the names and files of a namespace, in order: a row of
@@ -14,6 +15,9 @@ import java.util.List;
 public record FeedBatch(
     int namespace, long last, long timeNanos, List<Directory> directories, List<Event> events)
     implements Row {
+  /// About what the numbers of a row, of a directory or of an event take on disk.
+  private static final int NUMBERS_BYTES = 32;
+
   public FeedBatch {
     directories = List.copyOf(directories);
     events = List.copyOf(events);
@@ -91,6 +95,22 @@ public record FeedBatch(
   /// Number of the first event.
   public long first() {
     return last - events.size() + 1;
+  }
+
+  /// About what the row takes on disk.
+  public long bytes() {
+    long bytes = NUMBERS_BYTES * (1L + directories.size() + events.size());
+    for (Directory directory : directories) {
+      bytes += bytes(directory.name());
+    }
+    for (Event event : events) {
+      bytes += bytes(event.place().name()) + bytes(event.from().name()) + bytes(event.who());
+    }
+    return bytes;
+  }
+
+  private static int bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
   /// The events of a namespace behind the one with this number, and perhaps some up to it.

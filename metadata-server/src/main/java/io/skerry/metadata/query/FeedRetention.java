@@ -10,6 +10,9 @@ import java.util.List;
 /// @param ageNanos older ones go
 /// @param events no more than these stay
 public record FeedRetention(long ageNanos, long events) {
+  /// Three times the usual. Alone in its batch an event takes all directories above it along.
+  private static final long EVENT_BYTES = 512;
+
   /// What there is of a feed.
   ///
   /// @param trimmed number of the last event that is gone
@@ -30,7 +33,13 @@ public record FeedRetention(long ageNanos, long events) {
     }
   }
 
-  /// Number of the last event that should go; that of the last that is gone, if none should.
+  /// No more than these stay, however few events they are.
+  public long bytes() {
+    return events * EVENT_BYTES;
+  }
+
+  /// Number of the last event that should go by age or count; that of the last that is gone, if
+  /// none should.
   public long through(StateReader state, int namespace, long nowNanos) {
     Extent extent = Extent.of(state, namespace);
     long low = Math.max(extent.trimmed(), extent.last() - events);

@@ -134,7 +134,8 @@ final class ConfigTemplate {
     holdMillis: %d
 
     # How long the changes of a namespace are kept for those who follow them (skerry watch), and
-    # how many at most, some 150 bytes each. Who comes later has to look at everything again.
+    # how many at most, some 150 bytes each; fewer if they take more than 512 on average, as deep in
+    # a tree. Who comes later has to look at everything again.
     feedHours: %d
     feedEventsMax: %d
 
