@@ -127,6 +127,11 @@ class CommandLineRunTest {
     "server nonsense --config x, unknown role",
     "join nonsense, not a join token",
     "bench io --size 0, --size must be",
+    "bench io --seconds 0, --seconds must be",
+    "bench small --path /, --path must be",
+    "bench meta --list -1, --list must not",
+    "bench meta --fill 1000 --threads 0, --threads must be",
+    "bench meta --large 250 --hot, are not for",
     "token create console c9, role is",
     "touch -d yesterday /demo/x, not a time"
   })

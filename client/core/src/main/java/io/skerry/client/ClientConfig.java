@@ -210,6 +210,18 @@ public record ClientConfig(
     return with(it -> it.contentCache = Optional.of(value));
   }
 
+  /// Keeps neither answers nor contents, in memory or on disk, and asks leaders only.
+  public ClientConfig withoutCaches() {
+    return with(
+        it -> {
+          it.metadataCacheBytes = 0;
+          it.metadataStaleness = Duration.ZERO;
+          it.followerReads = false;
+          it.blockCacheBytes = 0;
+          it.contentCache = Optional.empty();
+        });
+  }
+
   public ClientConfig withLeaderHints(LeaderHints value) {
     return with(it -> it.leaderHints = value);
   }

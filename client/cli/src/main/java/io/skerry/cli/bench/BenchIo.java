@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  skerry bench io --rounds 3 --cold",
       "  skerry bench io --threads 4 --size 1024 --json",
-      "  skerry bench io --random --threads 1,16",
+      "  skerry bench io --random --cold --threads 1,16",
       "  skerry bench io --threads 1 --files 64",
       "  skerry bench io --text --path /photos"
     })
@@ -86,8 +86,7 @@ public final class BenchIo implements Callable<Integer> {
     content.check();
     int[] counts = options.threadCounts(random ? READERS : STREAMS);
     ContentOptions.Work work = random ? this::scattered : this::streams;
-    String name = random ? "io --random" : "io";
-    return BenchRun.run(shell, options, name, run -> content.run(run, counts, work));
+    return BenchRun.run(shell, options, run -> content.run(run, counts, work));
   }
 
   private int size(Turn turn) {
@@ -134,7 +133,7 @@ public final class BenchIo implements Callable<Integer> {
         writers.add(run.files().create(path, CreateOptions.defaults().withAllReceipts()));
       }
       for (int i = 0; i < mebibytes; i++) {
-        Pattern.stamp(block, (long) i * PIECES);
+        Pattern.stamp(block, MIB, (long) i * PIECES);
         for (FileWriter writer : writers) {
           long begin = System.nanoTime();
           writer.write(block, 0, MIB);
@@ -161,7 +160,10 @@ public final class BenchIo implements Callable<Integer> {
           throw Failure.of(path + ": ends after " + i + " MiB");
         }
         run.called(begin);
-        Pattern.check(block, (long) i * PIECES);
+        Pattern.check(block, MIB, (long) i * PIECES);
+      }
+      if (in.read() >= 0) {
+        throw Failure.of(path + ": goes on after " + mebibytes + " MiB");
       }
     }
   }
@@ -170,6 +172,7 @@ public final class BenchIo implements Callable<Integer> {
     int threads = turn.threads();
     String path = run.at(turn.folder() + "/random");
     write(run, List.of(path), size(turn));
+    turn.beforeWriting(); // nor do these reads pay for that write
     for (int bytes : RANDOM_BYTES) {
       List<FileReader> readers = new ArrayList<>();
       List<SplittableRandom> places = new ArrayList<>();
@@ -189,7 +192,7 @@ public final class BenchIo implements Callable<Integer> {
             if (readers.get(t).read(position, buffers[t], 0, bytes) != bytes) {
               throw new EOFException(path + ": ends before byte " + (position + bytes));
             }
-            Pattern.check(buffers[t], position / Pattern.STEP);
+            Pattern.check(buffers[t], bytes, position / Pattern.STEP);
             return true;
           });
       for (FileReader reader : readers) {

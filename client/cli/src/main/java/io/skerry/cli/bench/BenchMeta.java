@@ -97,14 +97,21 @@ public final class BenchMeta implements Callable<Integer> {
     if (large.isPresent() && fill.isPresent()) {
       throw Failure.usage("--large and --fill exclude each other");
     }
+    if (entries < 0) {
+      throw Failure.usage("--list must not be negative");
+    }
+    boolean more = delete || hot || entries > 0 || cacheMebibytes > 0;
+    if (more && (large.isPresent() || fill.isPresent())) {
+      throw Failure.usage("--large and --fill are not for --delete, --hot, --list or --cache");
+    }
     if (large.isPresent()) {
-      return BenchRun.run(shell, options, "meta", new LargeDirectory(large.get()));
+      return BenchRun.run(shell, options, new LargeDirectory(large.get()));
     }
     if (fill.isPresent()) {
-      return BenchRun.run(shell, options, "meta", new Fill(fill.get()));
+      return BenchRun.run(shell, options, new Fill(fill.get()));
     }
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(shell, options, "meta", run -> phases(run, counts));
+    return BenchRun.run(shell, options, run -> phases(run, counts));
   }
 
   private void phases(BenchRun run, int[] counts) throws IOException, InterruptedException {
@@ -156,7 +163,7 @@ public final class BenchMeta implements Callable<Integer> {
       Looking again = new Looking(run, "stat_cached", keeping.files());
       stat(again, folder, made, options.seconds());
     }
-    files.deleteTree(run.at(folder));
+    run.remove(folder);
   }
 
   /// The four operations on names, in a folder for each thread.
@@ -187,7 +194,7 @@ public final class BenchMeta implements Callable<Integer> {
     stat(new Looking(run, "stat", files), folder, made, seconds);
     run.phase(
         "rename", limits, 0, (t, i) -> i < made[t] && rename(files, run.at(folder + "/t" + t), i));
-    files.deleteTree(run.at(folder));
+    run.remove(folder);
   }
 
   /// As `create_empty`, but in one folder for all.
@@ -203,6 +210,7 @@ public final class BenchMeta implements Callable<Integer> {
           files.create(run.at(folder + "/t" + t + "f" + i), CreateOptions.defaults()).close();
           return true;
         });
+    run.remove(folder);
   }
 
   /// Which client looks, and what that is called.
@@ -210,7 +218,7 @@ public final class BenchMeta implements Callable<Integer> {
 
   /// A random one of the files that each thread has made.
   private static void stat(Looking looking, String folder, int[] made, double seconds)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     BenchRun run = looking.run();
     SplittableRandom[] random = new SplittableRandom[made.length];
     for (int i = 0; i < random.length; i++) {
@@ -247,7 +255,7 @@ public final class BenchMeta implements Callable<Integer> {
         BYTES,
         (t, i) -> {
           String path = run.at(folder + "/t" + t + "/f" + i);
-          try (FileWriter writer = files.create(path, CreateOptions.defaults())) {
+          try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
             writer.write(block, 0, BYTES);
           }
           made[t] = i + 1;
@@ -264,18 +272,20 @@ public final class BenchMeta implements Callable<Integer> {
           files.delete(run.at(folder + "/t" + t + "/f" + i));
           return true;
         });
-    files.deleteTree(run.at(folder));
+    run.remove(folder);
   }
 
   private void list(BenchRun run, int[] counts) throws IOException, InterruptedException {
     FileSystem files = run.files();
     files.makeDirectory(run.at("list"), 0755);
-    int each = Math.max(1, entries / PREPARE_THREADS);
     run.phase(
         "list_prepare",
-        new Phase.Limits(PREPARE_THREADS, PREPARE_SECONDS, each),
+        new Phase.Limits(PREPARE_THREADS, PREPARE_SECONDS, entries),
         0,
         (t, i) -> {
+          if ((long) i * PREPARE_THREADS + t >= entries) {
+            return false;
+          }
           files.create(run.at("list/entry-" + t + "-" + i), CreateOptions.defaults()).close();
           return true;
         });
@@ -286,8 +296,8 @@ public final class BenchMeta implements Callable<Integer> {
           0,
           (t, i) -> {
             int found = count(files.list(run.at("list")).iterator());
-            if (found != each * PREPARE_THREADS) {
-              throw Failure.of("listed " + found + " of " + each * PREPARE_THREADS);
+            if (found != entries) {
+              throw Failure.of("listed " + found + " of " + entries);
             }
             return true;
           });

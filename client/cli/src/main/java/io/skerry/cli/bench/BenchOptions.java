@@ -2,7 +2,9 @@ package io.skerry.cli.bench;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The options that all benchmarks share.
 final class BenchOptions {
@@ -29,20 +31,35 @@ final class BenchOptions {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  /// Every number of threads to measure with.
-  int[] threadCounts(int... usual) {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  /// Fails on values out of range, before anything is connected.
+  void check() {
     for (int count : threads) {
       if (count < 1 || count > THREADS_MAX) {
         throw Failure.usage("--threads must be between 1 and " + THREADS_MAX);
       }
     }
+    if (seconds < 1 || seconds > SECONDS_MAX) {
+      throw Failure.usage("--seconds must be between 1 and " + SECONDS_MAX);
+    }
+    if (path().isRoot()) {
+      throw Failure.usage("--path must be a namespace or a directory in one");
+    }
+  }
+
+  /// The command as it was given.
+  String commandLine() {
+    return "skerry " + String.join(" ", command.commandLine().getParseResult().originalArgs());
+  }
+
+  /// Every number of threads to measure with.
+  int[] threadCounts(int... usual) {
     return threads.length == 0 ? usual : threads.clone();
   }
 
   int seconds() {
-    if (seconds < 1 || seconds > SECONDS_MAX) {
-      throw Failure.usage("--seconds must be between 1 and " + SECONDS_MAX);
-    }
     return seconds;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.config.Reason;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
@@ -10,12 +10,10 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 
 /// One benchmark from connecting to the printed table: makes a folder, runs phases in it, removes
 /// it.
@@ -26,52 +24,81 @@ final class BenchRun {
   }
 
   private static final double MB = 1e6;
+  private static final double GIB = 1 << 30;
   private static final double MICROS = 1e6;
 
   private final Shell shell;
   private final BenchOptions options;
-  private final FileSystem files;
+  private final Skerry skerry;
   private final String folder;
   private final CpuClock clock;
   private final List<Object> phases = new ArrayList<>();
   private final AtomicLong longestCallNanos = new AtomicLong();
   private long errors;
+  private long debts;
   private boolean warming;
 
-  private BenchRun(Shell shell, BenchOptions options, FileSystem files, String folder) {
+  private BenchRun(Shell shell, BenchOptions options, Skerry skerry) {
     this.shell = shell;
     this.options = options;
-    this.files = files;
-    this.folder = folder;
-    this.clock = CpuClock.of(shell);
+    this.skerry = skerry;
+    this.folder = options.path().child(".bench-" + ProcessHandle.current().pid()).path();
+    this.clock = CpuClock.of(new Connections(shell).local(List.of(options.path())));
   }
 
-  static int run(Shell shell, BenchOptions options, String name, Phases phases) throws IOException {
-    RemotePath path = options.path();
-    try (Skerry skerry = new Connections(shell).openWithoutBlockCache(List.of(path))) {
-      String folder = path.child(".bench-" + ProcessHandle.current().pid()).path();
-      BenchRun run = new BenchRun(shell, options, skerry.files(), folder);
-      skerry.files().makeDirectory(folder, 0755);
+  static int run(Shell shell, BenchOptions options, Phases phases) throws IOException {
+    options.check();
+    try (Skerry skerry = new Connections(shell).openForMeasuring(List.of(options.path()), 0)) {
+      BenchRun run = new BenchRun(shell, options, skerry);
+      OrderlyEnd end = OrderlyEnd.open();
       try {
-        phases.run(run);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw Failure.of("interrupted");
+        run.inFolder(phases);
       } finally {
-        skerry.files().deleteTree(folder);
+        end.close();
       }
-      run.printEnd(name, skerry.cluster().health().debts());
       return run.errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
   }
 
+  private void inFolder(Phases measured) throws IOException {
+    files().makeDirectory(folder, 0755);
+    try {
+      measured.run(this);
+      noteDebts();
+      printEnd();
+    } catch (InterruptedException e) {
+      throw Failure.of("interrupted");
+    } finally {
+      removeFolder();
+    }
+  }
+
+  /// Does not throw, which would hide why the benchmark has ended.
+  private void removeFolder() {
+    boolean interrupted = Thread.interrupted(); // or the call would not be made
+    try {
+      files().deleteTreeForGood(folder);
+    } catch (IOException e) {
+      errors++;
+      shell.terminal().error(folder + " is left behind: " + Reason.line(e));
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// While the files are there: their debts go with them.
+  private void noteDebts() throws IOException {
+    debts = Math.max(debts, skerry.cluster().health().debts());
+  }
+
   FileSystem files() {
-    return files;
+    return skerry.files();
   }
 
   /// A second client, which keeps answers about names in so much memory.
   Skerry keeping(long metadataCacheBytes) {
-    return new Connections(shell).openKeeping(List.of(options.path()), metadataCacheBytes, 0);
+    return new Connections(shell).openForMeasuring(List.of(options.path()), metadataCacheBytes);
   }
 
   BenchOptions options() {
@@ -83,6 +110,11 @@ final class BenchRun {
     warming = true;
     unmeasured.run(this);
     warming = false;
+  }
+
+  /// Removes something in the benchmark's folder, past the trash.
+  void remove(String name) throws IOException {
+    files().deleteTreeForGood(at(name));
   }
 
   /// Path of something in the benchmark's folder.
@@ -100,7 +132,7 @@ final class BenchRun {
   /// @param prefix empty, or a folder's name with a slash behind it
   void folders(String prefix, int threads) throws IOException {
     for (int i = 0; i < threads; i++) {
-      files.makeDirectory(at(prefix + "t" + i), 0755);
+      files().makeDirectory(at(prefix + "t" + i), 0755);
     }
   }
 
@@ -121,61 +153,78 @@ final class BenchRun {
   ///
   /// @param bytes of content that one operation moves
   Phase.Measured phase(String name, Phase.Limits limits, long bytes, Phase.Operation operation)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     longestCallNanos.set(0);
     double client = clock.clientSeconds();
     Optional<Double> server = clock.serverSeconds();
     Phase.Measured measured = new Phase(name, limits, operation).run();
-    if (warming) {
-      return measured;
-    }
-    double clientUsed = clock.clientSeconds() - client;
-    Optional<Double> serverUsed =
-        server.flatMap(before -> clock.serverSeconds().map(after -> after - before));
-    double megabytes = measured.rate() * bytes / MB;
-    Optional<Double> cpu =
-        serverUsed.map(s -> (s + clientUsed) * MICROS / Math.max(1, measured.operations()));
     errors += measured.errors();
+    if (!warming) {
+      double clientUsed = clock.clientSeconds() - client;
+      Optional<Double> serverUsed =
+          server.flatMap(before -> clock.serverSeconds().map(after -> after - before));
+      report(measured, bytes, new Used(clientUsed, serverUsed));
+    }
+    if (measured.errors() > 0) {
+      String what = warming ? name + ", warming up" : name;
+      shell.terminal().error(what + ": " + measured.errors() + " errors: " + measured.failure());
+    }
+    if (!warming && bytes > 0) {
+      noteDebts();
+    }
+    return measured;
+  }
+
+  private void report(Phase.Measured measured, long bytes, Used used) {
+    double megabytes = measured.rate() * bytes / MB;
+    Optional<Double> each = used.per(measured.operations() / MICROS);
+    Optional<Double> perGibibyte = used.per(measured.operations() * bytes / GIB);
     phases.add(
         Json.object(
-            "op", name,
+            "op", measured.name(),
             "threads", measured.threads(),
             "ops", measured.operations(),
+            "bytesPerOp", bytes,
             "seconds", measured.seconds(),
             "rate", measured.rate(),
             "mbPerSecond", megabytes,
             "p50Micros", measured.micros(0.5),
             "p99Micros", measured.micros(0.99),
             "errors", measured.errors(),
-            "clientCpuSeconds", clientUsed,
-            "serverCpuSeconds", serverUsed,
-            "cpuMicrosPerOp", cpu,
+            "clientCpuSeconds", used.client(),
+            "serverCpuSeconds", used.server(),
+            "cpuMicrosPerOp", each,
+            "cpuSecondsPerGibibyte", perGibibyte,
             "longestMicros", longestMicros(measured)));
     if (!options.json()) {
-      printLine(measured, megabytes, new Used(clientUsed, serverUsed, cpu));
+      printLine(measured, megabytes, used, each, perGibibyte);
     }
-    if (!measured.failure().isEmpty()) {
-      shell.terminal().error(name + ": " + measured.errors() + " errors: " + measured.failure());
-    }
-    return measured;
   }
 
-  /// Processor time of one phase.
-  ///
-  /// @param each microseconds of client and servers together for one operation
-  private record Used(double client, Optional<Double> server, Optional<Double> each) {}
+  /// Processor seconds of one phase.
+  private record Used(double client, Optional<Double> server) {
+    /// Of client and servers together, for each of so many.
+    Optional<Double> per(double count) {
+      return server.filter(seconds -> count > 0).map(seconds -> (seconds + client) / count);
+    }
+  }
 
   private static String shown(String format, Optional<Double> figure) {
     return figure.map(value -> String.format(Locale.ROOT, format, value)).orElse("-");
   }
 
-  private void printLine(Phase.Measured measured, double megabytes, Used used) {
+  private void printLine(
+      Phase.Measured measured,
+      double megabytes,
+      Used used,
+      Optional<Double> each,
+      Optional<Double> perGibibyte) {
     if (phases.size() == 1) {
       shell
           .terminal()
           .line(
               String.format(
-                  "%-13s %7s %8s %8s %10s %8s %10s %10s %6s %9s %9s %9s %10s",
+                  "%-21s %7s %8s %8s %10s %8s %10s %10s %6s %9s %9s %9s %9s %10s",
                   "OPERATION",
                   "THREADS",
                   "OPS",
@@ -188,6 +237,7 @@ final class BenchRun {
                   "CLIENT s",
                   "SERVER s",
                   "CPU us/op",
+                  "CPU s/GiB",
                   "LONGEST us"));
     }
     shell
@@ -195,7 +245,7 @@ final class BenchRun {
         .step(
             String.format(
                 Locale.ROOT,
-                "%-13s %7d %8d %8.2f %10.1f %8.1f %10.0f %10.0f %6d %9.2f %9s %9s %10.0f",
+                "%-21s %7d %8d %8.2f %10.1f %8.1f %10.0f %10.0f %6d %9.2f %9s %9s %9s %10.0f",
                 measured.name(),
                 measured.threads(),
                 measured.operations(),
@@ -207,21 +257,22 @@ final class BenchRun {
                 measured.errors(),
                 used.client(),
                 shown("%.2f", used.server()),
-                shown("%.0f", used.each()),
+                shown("%.0f", each),
+                shown("%.1f", perGibibyte),
                 longestMicros(measured)));
   }
 
-  /// Debts are copies that a commit did not wait for. Contents are measured with all copies in
-  /// hand, so there are none unless a node is away.
-  private void printEnd(String name, long debts) {
+  /// Debts are copies that a commit did not wait for, the most that were seen. Contents are
+  /// measured with all copies in hand, so there are none unless a node is away.
+  private void printEnd() {
     if (options.json()) {
-      printJson(name, debts);
+      printJson();
     } else {
       shell.terminal().line("debts: " + debts);
     }
   }
 
-  private void printJson(String name, long debts) {
+  private void printJson() {
     String machine =
         String.format(
             "%s %s, %d processors, Java %s",
@@ -229,13 +280,7 @@ final class BenchRun {
             System.getProperty("os.arch"),
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"));
-    String threads =
-        Arrays.stream(options.threadCounts(0))
-            .mapToObj(Integer::toString)
-            .collect(Collectors.joining(","));
-    String command =
-        String.format(
-            "skerry bench %s --threads %s --seconds %d", name, threads, options.seconds());
+    String command = options.commandLine();
     shell
         .terminal()
         .line(

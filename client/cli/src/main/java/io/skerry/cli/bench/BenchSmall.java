@@ -8,6 +8,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,13 +21,15 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench small --threads 16",
+      "  skerry bench small --bytes 65537 --threads 1,8",
       "  skerry bench small --threads 1,8,32 --rounds 3 --json"
     })
 public final class BenchSmall implements Callable<Integer> {
   private static final int[] THREADS = {1, 8, 32};
   private static final int FILES_MAX = 20_000;
   private static final int BYTES = 4096;
-  private static final int BYTES_MAX = 64 << 20;
+  private static final int BYTES_MAX = 1 << 30;
+  private static final int BUFFER_BYTES = 1 << 20;
 
   @Option(names = "--bytes", paramLabel = "N", description = "Size of each file (default: 4096).")
   private int bytes = BYTES;
@@ -48,7 +51,7 @@ public final class BenchSmall implements Callable<Integer> {
     }
     content.check();
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(shell, options, "small", run -> content.run(run, counts, this::phases));
+    return BenchRun.run(shell, options, run -> content.run(run, counts, this::phases));
   }
 
   private void phases(BenchRun run, ContentOptions.Turn turn)
@@ -59,14 +62,15 @@ public final class BenchSmall implements Callable<Integer> {
     run.folders(turn.folder() + "/", threads);
     Phase.Limits limits =
         new Phase.Limits(threads, turn.seconds(), Math.max(1, FILES_MAX / threads));
-    byte[] block = Pattern.block(3, bytes);
+    byte[][] buffers = new byte[threads][];
+    Arrays.setAll(buffers, t -> Pattern.block(t, Math.min(bytes, BUFFER_BYTES)));
     turn.beforeWriting();
     run.phase(
         "small_create" + size(),
         limits,
         bytes,
         (t, i) -> {
-          create(run.files(), run.at(folder + t + "/f" + i), block.clone(), i);
+          create(run.files(), run.at(folder + t + "/f" + i), buffers[t], i);
           made[t] = i + 1;
           return true;
         });
@@ -75,7 +79,7 @@ public final class BenchSmall implements Callable<Integer> {
         "small_read" + size(),
         limits,
         bytes,
-        (t, i) -> i < made[t] && read(run.files(), run.at(folder + t + "/f" + i), i));
+        (t, i) -> i < made[t] && read(run.files(), run.at(folder + t + "/f" + i), buffers[t], i));
     run.phase(
         "small_delete",
         limits,
@@ -93,22 +97,35 @@ public final class BenchSmall implements Callable<Integer> {
     return bytes % 1024 == 0 ? bytes / 1024 + "k" : bytes + "b";
   }
 
-  private static void create(FileSystem files, String path, byte[] bytes, int number)
-      throws IOException {
-    Pattern.stamp(bytes, number);
+  /// Odd, and more than a file has pieces: files of a thread differ, even those of one byte.
+  private static long firstPiece(int file) {
+    return (file + 1L) * (BYTES_MAX / Pattern.STEP + 1);
+  }
+
+  private void create(FileSystem files, String path, byte[] buffer, int number) throws IOException {
     try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
-      writer.write(bytes, 0, bytes.length);
+      for (int at = 0; at < bytes; at += buffer.length) {
+        int length = Math.min(buffer.length, bytes - at);
+        Pattern.stamp(buffer, length, firstPiece(number) + at / Pattern.STEP);
+        writer.write(buffer, 0, length);
+      }
     }
   }
 
-  private boolean read(FileSystem files, String path, int number) throws IOException {
+  private boolean read(FileSystem files, String path, byte[] buffer, int number)
+      throws IOException {
     try (FileReader reader = files.open(path);
         InputStream in = reader.stream()) {
-      byte[] content = in.readNBytes(bytes + 1);
-      if (content.length != bytes) {
-        throw Failure.of(path + ": " + content.length + " bytes instead of " + bytes);
+      for (int at = 0; at < bytes; at += buffer.length) {
+        int length = Math.min(buffer.length, bytes - at);
+        if (in.readNBytes(buffer, 0, length) != length) {
+          throw Failure.of(path + ": has fewer than " + bytes + " bytes");
+        }
+        Pattern.check(buffer, length, firstPiece(number) + at / Pattern.STEP);
       }
-      Pattern.check(content, number);
+      if (in.read() >= 0) {
+        throw Failure.of(path + ": has more than " + bytes + " bytes");
+      }
       return true;
     }
   }

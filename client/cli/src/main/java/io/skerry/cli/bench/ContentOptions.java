@@ -90,6 +90,6 @@ final class ContentOptions {
       throws IOException, InterruptedException {
     run.files().makeDirectory(run.at(turn.folder()), 0755);
     work.run(run, turn);
-    run.files().deleteTree(run.at(turn.folder()));
+    run.remove(turn.folder());
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.config.PidFile;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.config.LocalFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,9 +15,9 @@ record CpuClock(List<Long> servers) {
   private static final int USER = 11;
   private static final int SYSTEM = 12;
 
-  static CpuClock of(Shell shell) {
+  /// @param local the cluster that is measured, if it is the local one
+  static CpuClock of(Optional<LocalFile> local) {
     List<Long> pids = new ArrayList<>();
-    Optional<LocalFile> local = LocalFile.of(shell.surroundings());
     if (local.isPresent()) {
       try (var nodes = Files.newDirectoryStream(local.get().folder().resolve("nodes"))) {
         for (Path node : nodes) {

@@ -1,7 +1,6 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.shell.Failure;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -40,19 +39,26 @@ final class Pattern {
     return text.substring(0, length).getBytes(StandardCharsets.US_ASCII);
   }
 
-  static void stamp(byte[] bytes, long first) {
-    ByteBuffer view = ByteBuffer.wrap(bytes);
-    for (int at = 0; at + Long.BYTES <= bytes.length; at += STEP) {
-      view.putLong(at, first + at / STEP);
+  /// The lowest byte of a number comes first: a last piece may have room for no more.
+  static void stamp(byte[] bytes, int length, long first) {
+    for (int at = 0; at < length; at += STEP) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
+        bytes[at + i] = digit(first + at / STEP, i);
+      }
     }
   }
 
-  static void check(byte[] bytes, long first) {
-    ByteBuffer view = ByteBuffer.wrap(bytes);
-    for (int at = 0; at + Long.BYTES <= bytes.length; at += STEP) {
-      if (view.getLong(at) != first + at / STEP) {
-        throw Failure.of("wrong content at 4 KiB piece " + (first + at / STEP));
+  static void check(byte[] bytes, int length, long first) {
+    for (int at = 0; at < length; at += STEP) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
+        if (bytes[at + i] != digit(first + at / STEP, i)) {
+          throw Failure.of("wrong content at 4 KiB piece " + (first + at / STEP));
+        }
       }
     }
+  }
+
+  private static byte digit(long number, int place) {
+    return (byte) (number >>> (place * Byte.SIZE));
   }
 }

@@ -1,10 +1,12 @@
 package io.skerry.cli.bench;
 
+import io.skerry.cli.config.Reason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /// One operation repeated by some threads for some time, timed one by one.
 final class Phase {
@@ -21,16 +23,19 @@ final class Phase {
 
   /// What came out.
   ///
-  /// @param samples of every operation that succeeded
+  /// @param operations that succeeded
+  /// @param samples of them, or of the first millions of each thread
   /// @param failure what went wrong first; empty when nothing did
   record Measured(
-      String name, int threads, double seconds, Samples samples, long errors, String failure) {
-    long operations() {
-      return samples.count();
-    }
-
+      String name,
+      int threads,
+      double seconds,
+      long operations,
+      Samples samples,
+      long errors,
+      String failure) {
     double rate() {
-      return samples.count() / Math.max(seconds, 1e-9);
+      return operations / Math.max(seconds, 1e-9);
     }
 
     /// Microseconds below which this share of the operations stayed.
@@ -42,8 +47,10 @@ final class Phase {
   private final String name;
   private final Limits limits;
   private final Operation operation;
+  private final LongAdder operations = new LongAdder();
   private final AtomicLong errors = new AtomicLong();
   private volatile String failure = "";
+  private volatile boolean stopped;
 
   Phase(String name, Limits limits, Operation operation) {
     this.name = name;
@@ -59,16 +66,31 @@ final class Phase {
       int number = i;
       samples[i] = new long[0];
       threads.add(
-          Thread.ofPlatform().name("bench-" + i).start(() -> samples[number] = work(number, go)));
+          Thread.ofPlatform()
+              .name("bench-" + i)
+              .uncaughtExceptionHandler((thread, e) -> failed(e))
+              .start(() -> samples[number] = work(number, go)));
     }
     long begin = System.nanoTime();
     go.countDown();
-    for (Thread thread : threads) {
-      thread.join();
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException e) {
+      stopped = true;
+      threads.forEach(Thread::interrupt);
+      throw e;
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
     return new Measured(
-        name, limits.threads(), seconds, new Samples(samples), errors.get(), failure);
+        name,
+        limits.threads(),
+        seconds,
+        operations.sum(),
+        new Samples(samples),
+        errors.get(),
+        failure);
   }
 
   private long[] work(int thread, CountDownLatch go) {
@@ -80,7 +102,7 @@ final class Phase {
       long end = System.nanoTime() + (long) (limits.seconds() * 1e9);
       for (int i = 0; i < limits.countMax() && failedInARow < FAILURES_IN_A_ROW_MAX; i++) {
         long before = System.nanoTime();
-        if (before - end > 0) {
+        if (before - end > 0 || stopped) {
           break;
         }
         if (!attempt(thread, i)) {
@@ -88,6 +110,7 @@ final class Phase {
           continue;
         }
         failedInARow = 0;
+        operations.increment();
         if (taken == samples.length && taken < SAMPLES_MAX) {
           samples = Arrays.copyOf(samples, taken * 2);
         }
@@ -108,15 +131,19 @@ final class Phase {
     try {
       more = operation.run(thread, count);
     } catch (Exception e) {
-      if (errors.getAndIncrement() == 0) {
-        failure = String.valueOf(e.getMessage());
-      }
+      failed(e);
       return false;
     }
     if (!more) {
       throw new NothingLeft();
     }
     return true;
+  }
+
+  private void failed(Throwable cause) {
+    if (errors.getAndIncrement() == 0) {
+      failure = Reason.line(cause);
+    }
   }
 
   /// A thread has done all there was.

@@ -11,10 +11,6 @@ final class Samples {
     nanos = Arrays.stream(unsorted).flatMapToLong(Arrays::stream).sorted().toArray();
   }
 
-  int count() {
-    return nanos.length;
-  }
-
   /// Microseconds below which this share of the operations stayed.
   double micros(double share) {
     return nanos.length == 0

@@ -35,9 +35,18 @@ public final class Connections {
     return connect(config(named(paths)));
   }
 
-  /// The same as a client that keeps no blocks in memory, whatever the profile says.
-  public Skerry openWithoutBlockCache(List<RemotePath> paths) {
-    return connect(config(named(paths)).withBlockCacheBytes(0));
+  /// The same as a client that keeps nothing but answers about names in so much memory, and takes
+  /// no old ones, whatever the profile says.
+  public Skerry openForMeasuring(List<RemotePath> paths, long metadataCacheBytes) {
+    return connect(config(named(paths)).withoutCaches().withMetadataCacheBytes(metadataCacheBytes));
+  }
+
+  /// The local cluster, if that is the one which these paths mean.
+  public Optional<LocalFile> local(List<RemotePath> paths) {
+    List<String> servers = config(named(paths)).servers();
+    return LocalFile.of(shell.surroundings())
+        .filter(Connections::running)
+        .filter(local -> !Collections.disjoint(servers, local.profile().servers()));
   }
 
   private Skerry connect(ClientConfig config) {

@@ -1,0 +1,72 @@
+package io.skerry.testkit.semantics;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.fault.CliRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `skerry bench` measures the cluster and not the client's caches, and leaves nothing behind.
+@ExtendWith(SharedCluster.class)
+class BenchTest {
+  @TempDir Path home;
+
+  @Test
+  void filesOfSeveralWritesAreReadBackPastTheCacheOfTheProfile(LocalCluster cluster)
+      throws Exception {
+    CliRun cli = CliRun.of(cluster, home, List.of("alice"));
+    cli.succeed("mkdir", "/demo/measured");
+    Path config = home.resolve(".config/skerry/config.yaml");
+    Path cache = home.resolve("kept");
+    String keeping = "    contentCacheMegabytes: 64\n    contentCacheDirectory: " + cache + "\n";
+    Files.writeString(
+        config, Files.readString(config).replace("identities:\n", keeping + "identities:\n"));
+    String command =
+        "bench small --bytes 1048577 --threads 1 --seconds 1 --warm-up 0 --json"
+            + " --path /demo/measured";
+
+    String json = cli.succeed(command.split(" ", -1));
+
+    assertFalse(Files.exists(cache));
+    assertTrue(json.startsWith("{\"command\":\"skerry " + command + '"'), json);
+    assertTrue(json.contains("\"op\":\"small_read1048577b\""), json);
+    assertEquals("", cli.succeed("ls", "-a", "/demo/measured"));
+    assertTrue(Files.exists(cache), "other commands use it");
+  }
+
+  @Test
+  void whoIsInterruptedRemovesHisFolder(LocalCluster cluster) throws Exception {
+    CliRun cli = CliRun.of(cluster, home, List.of("alice"));
+    cli.succeed("mkdir", "/demo/broken-off");
+    String folder = "/demo/broken-off/.bench-" + ProcessHandle.current().pid();
+    String command = "bench meta --threads 1 --seconds 600 --warm-up 0 --path /demo/broken-off";
+    FutureTask<CliRun.Result> bench =
+        new FutureTask<>(() -> cli.run(List.of(command.split(" ", -1))));
+    try (Skerry alice = cluster.connect("alice")) {
+      Thread thread = Thread.ofPlatform().start(bench);
+      try {
+        await()
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> alice.files().exists(folder + "/meta1/t0/d0"));
+      } finally {
+        thread.interrupt();
+      }
+
+      assertEquals(List.of("skerry: interrupted"), bench.get(60, TimeUnit.SECONDS).errorLines());
+      assertFalse(alice.files().exists(folder));
+    }
+  }
+}
