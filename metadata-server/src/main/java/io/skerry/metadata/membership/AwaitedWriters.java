@@ -44,7 +44,8 @@ final class AwaitedWriters {
   /// readers are sent to no surplus member, so a full one must have fetched it first.
   boolean need(PlacementGroup group) {
     return !in(group).isEmpty()
-        || group.full().stream().allMatch(node -> facts.owed(node, group.id(), 1) > 0);
+        || (!group.full().isEmpty()
+            && group.full().stream().allMatch(node -> facts.owed(node, group.id(), 1) > 0));
   }
 
   /// The word of a session counts only where it has a chunk to commit.

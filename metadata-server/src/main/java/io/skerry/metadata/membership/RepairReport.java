@@ -89,9 +89,9 @@ final class RepairReport {
     return RepairFacts.of(groups.data(), facts -> awaited(of, new AwaitedWriters(facts)));
   }
 
-  private static Optional<String> awaited(List<PlacementGroup> of, AwaitedWriters writers) {
+  private Optional<String> awaited(List<PlacementGroup> of, AwaitedWriters writers) {
     List<PlacementGroup> waiting =
-        of.stream().filter(group -> !writers.in(group).isEmpty()).toList();
+        of.stream().filter(this::mayWait).filter(group -> !writers.in(group).isEmpty()).toList();
     if (waiting.isEmpty()) {
       return Optional.empty();
     }
@@ -104,6 +104,12 @@ final class RepairReport {
     return Optional.of(
         "members that leave %s wait, for a day at most, until open files of %s are committed"
             .formatted(named(waiting), who));
+  }
+
+  /// A node that is lost waits for nobody.
+  private boolean mayWait(PlacementGroup group) {
+    return group.holders().stream()
+        .anyMatch(node -> !group.writers().contains(node) && !ledger.out(node));
   }
 
   /// @param left the groups that the node has not been replaced in

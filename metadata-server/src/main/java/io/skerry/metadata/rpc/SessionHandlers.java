@@ -33,6 +33,8 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Leases of clients over the wire. Renewing writes nothing, but for when members of placement
 /// groups begin or cease to wait for the session.
@@ -43,6 +45,10 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private final Access access;
   private final GroupCalls calls;
   private final Mutations mutations;
+
+  /// Whose AwaitSession is under way. One each: no call keeps a place for it.
+  private final Set<String> noting = ConcurrentHashMap.newKeySet();
+
   private final HoldCalls holds;
   private final Peers peers;
 
@@ -142,9 +148,14 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
             .distinct()
             .sorted()
             .toList();
-    if (!groups.equals(session.awaitedIn()) && rows.formatLevel() >= FormatLevel.FOURTH) {
+    if (!groups.equals(session.awaitedIn())
+        && rows.formatLevel() >= FormatLevel.FOURTH
+        && noting.add(caller.principal())) {
       AwaitSession command = new AwaitSession(caller, session.id(), groups);
-      var _ = replica.submit(new Submission(caller, Optional.empty(), command));
+      var _ =
+          replica
+              .submit(new Submission(caller, Optional.empty(), command))
+              .whenComplete((_, _) -> noting.remove(caller.principal()));
     }
   }
 

@@ -35,10 +35,10 @@ class P6RepairTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(300);
   private static final int FILES = 24;
-  private static final int OUT_MILLIS = 4_000;
+  private static final int OUT_MILLIS = 8_000;
 
   /// Of the silence of a node that would have been replaced by then.
-  private static final Duration LONG_OUT = Duration.ofMillis(2 * OUT_MILLIS);
+  private static final Duration LONG_OUT = Duration.ofMillis(OUT_MILLIS + 4_000);
 
   /// Of each storage node, and by how many percent of it they may differ.
   private static final long CAPACITY = 1L << 30;
@@ -73,7 +73,7 @@ class P6RepairTest {
             .withStorage(4)
             .withSetting("nodeLeaseMillis", 3_000)
             .withSetting("nodeOutMillis", OUT_MILLIS)
-            .withSetting("sessionLeaseMillis", 6_000) // renewed twice within OUT_MILLIS
+            .withSetting("sessionLeaseMillis", 6_000) // two tries to renew fit into OUT_MILLIS
             .withSetting("holdMillis", 4_000)
             .withSetting("balancePercent", BAND)
             .withCapacity(CAPACITY)
