@@ -13,7 +13,14 @@ export SKERRY_SERVER_OPTS="-XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocat
 skerry() { "$SKERRY_DISTRIBUTION/bin/skerry" "$@"; }
 field() { skerry dev status --json | tr ',{' '\n\n' | sed -n "s/^ *\"$1\" *: *\"*\([^\"}]*\).*/\1/p"; }
 connector() { ls "$ROOT"/client/hadoop/target/skerry-client-hadoop-*-shaded.jar; }
+# Maven makes no start-up caches and a quickstart does: figures must not depend on which came last.
+warm() {
+  local lib="$SKERRY_DISTRIBUTION/lib"
+  [ -s "$lib/metadata.aot" ] && [ -z "$(find "$lib/metadata" -prune -newercm "$lib/metadata.aot")" ] && return
+  SKERRY_SERVER_OPTS= skerry warm >&2 9>&-
+}
 start() {
+  warm || return 1
   clean 2>/dev/null; mkdir -p "$D"; local t0; t0=$(now_ms)
   skerry dev start --metadata 3 --storage 3 --worker 0 >"$D/start.out" 2>&1 9>&- || { tail -n 5 "$D/start.out"; return 1; }
   if [ $DOOR = mount ]; then
