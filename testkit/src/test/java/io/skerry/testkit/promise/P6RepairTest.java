@@ -40,8 +40,9 @@ class P6RepairTest {
   /// Of the silence of a node that would have been replaced by then.
   private static final Duration LONG_OUT = Duration.ofMillis(OUT_MILLIS + 4_000);
 
-  /// Of each storage node, and by how many percent of it they may differ.
-  private static final long CAPACITY = 1L << 30;
+  /// Of each storage node, and by how many percent of it they may differ. Nodes are evened out to
+  /// the size of a placement group, which must stay below that with both uploads in it.
+  private static final long CAPACITY = 2L << 30;
 
   private static final int BAND = 3;
 
