@@ -43,7 +43,7 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
     }
   }
 
-  /// Put off again and again while the leader is heard.
+  /// Put off again and again while the leader is heard, or the replica must not stand.
   private static final class Look implements Timeout {
     private final ByTurns timer;
     private final TimerTask task;
@@ -65,7 +65,8 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
 
     private void due(Timeout unused) throws Exception {
       Succession succession = timer.succession();
-      if (!decided.get() && !succession.turns().begun(succession.silence())) {
+      if (!decided.get()
+          && (!succession.turns().begun(succession.silence()) || succession.loneVote().barred())) {
         schedule();
       } else if (decided.compareAndSet(false, true)) {
         expired = true;

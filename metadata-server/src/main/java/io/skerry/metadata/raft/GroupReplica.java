@@ -82,6 +82,7 @@ public final class GroupReplica implements AutoCloseable {
     boolean started = false;
     try {
       RaftFiles.require(settings.directory(), store);
+      LoneVote.barIfNew(settings);
       GroupReplica replica = new GroupReplica(settings, identity, store);
       replica.join(identity, transport);
       started = true;
@@ -215,6 +216,9 @@ public final class GroupReplica implements AutoCloseable {
   /// Changes who votes or learns, if this replica leads. Completes when the change is committed,
   /// exceptionally with {@link RefusedException} if it was not made or nobody knows.
   public CompletableFuture<Void> change(VoterChange change, String address) {
+    if (change == VoterChange.REMOVE_VOTER && !(leading() && succession.loneVote().allow())) {
+      return CompletableFuture.failedFuture(refusal(ErrorCode.RETRY, "takes no voter out now"));
+    }
     return change.make(node, address);
   }
 
@@ -339,8 +343,9 @@ public final class GroupReplica implements AutoCloseable {
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.enter(settings.name(), lease);
     TransportOptions options = new TransportOptions(transport, lease, events::others);
+    LoneVote vote = succession.loneVote();
     if (!ElectionTimers.with(
-        succession, () -> node.init(NodeTuning.options(settings, options, machine)))) {
+        succession, () -> node.init(NodeTuning.options(settings, options, machine, vote)))) {
       closed = true;
       loop.close();
       if (!Shutdown.within(

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Utils;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
@@ -51,9 +52,9 @@ public final class NodeTuning {
   }
 
   static NodeOptions options(
-      GroupSettings settings, TransportOptions options, GroupStateMachine machine) {
+      GroupSettings settings, TransportOptions options, GroupStateMachine machine, LoneVote vote) {
     Path directory = settings.directory();
-    options.setServiceFactory(new Storages());
+    options.setServiceFactory(new Storages(vote));
     options.setFsm(machine);
     options.setInitialConf(configuration(settings));
     options.setElectionTimeoutMs(settings.electionTimeoutMillis());
@@ -108,8 +109,19 @@ public final class NodeTuning {
     return options;
   }
 
-  /// As the library makes them, but for the log.
+  /// As the library makes them, but for the log and the vote.
   private static final class Storages extends DefaultJRaftServiceFactory {
+    private final LoneVote vote;
+
+    Storages(LoneVote vote) {
+      this.vote = vote;
+    }
+
+    @Override
+    public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
+      return vote.storage(uri, options);
+    }
+
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
       return new RaftLogStorage(Path.of(uri), options);

@@ -31,6 +31,7 @@ public final class Succession {
   private final CommitLoop loop;
   private final LeaseBook lease;
   private final Duration election;
+  private final LoneVote loneVote;
   private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
 
@@ -42,6 +43,7 @@ public final class Succession {
     this.loop = loop;
     this.lease = lease;
     this.election = Duration.ofMillis(settings.electionTimeoutMillis());
+    this.loneVote = new LoneVote(settings, node);
   }
 
   /// Asks another voter to lead in place of this replica, which goes on if that one does not take
@@ -123,6 +125,10 @@ public final class Succession {
   Turns turns() {
     return new Turns(
         election, Turns.rank(settings.group(), events.members(), events.leader(), settings.self()));
+  }
+
+  LoneVote loneVote() {
+    return loneVote;
   }
 
   Duration silence() {

@@ -6,7 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.google.protobuf.Message;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.store.Directories;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.Role;
 import java.nio.file.Path;
@@ -36,13 +45,16 @@ final class VoterChangeTest {
   private final List<Optional<TestServer>> servers = new ArrayList<>();
 
   @BeforeEach
-  void startTwo() throws Exception {
+  void nameFour() throws Exception {
     TestPki pki = TestPki.shared(CLUSTER);
     for (int i = 0; i < 4; i++) {
       addresses.add("127.0.0.1:" + TestPorts.next());
       identities.add(pki.identity(Role.METADATA, "m" + (i + 1)));
       servers.add(Optional.empty());
     }
+  }
+
+  private void startTwo() throws Exception {
     start(0, addresses.subList(0, 2));
     start(1, addresses.subList(0, 2));
   }
@@ -128,6 +140,7 @@ final class VoterChangeTest {
 
   @Test
   void allVotersAreReplacedOneByOneAndNothingIsLost() throws Exception {
+    startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
     assertEquals(List.of(), replica(2).members());
@@ -192,6 +205,7 @@ final class VoterChangeTest {
 
   @Test
   void oneThatIsNotThereIsNotAddedAndTheGroupGoesOn() throws Exception {
+    startTwo();
     commit("before", 1, 0, 1);
     GroupReplica leader = replica(leader(0, 1));
     CompletableFuture<Void> added = leader.change(VoterChange.ADD_VOTER, addresses.get(3));
@@ -207,6 +221,7 @@ final class VoterChangeTest {
 
   @Test
   void theLastVoterGoesOnAlone() throws Exception {
+    startTwo();
     commit("before", 1, 0, 1);
     int leader = leader(0, 1);
     int other = 1 - leader;
@@ -217,12 +232,90 @@ final class VoterChangeTest {
     try (View view = replica(leader).linearizableView().get(5, TimeUnit.SECONDS)) {
       assertTrue(view.get(UserGroup.key("alone")).isPresent());
     }
+    stop(leader);
+    start(leader, addresses.subList(0, 2));
+    commit("again", 3, leader);
+  }
+
+  @Test
+  void p1ASoleFounderWithoutItsDataDoesNotElectItselfAndJoinsAgain() throws Exception {
+    start(0, addresses.subList(0, 1));
+    for (int server : List.of(1, 2)) {
+      start(server, List.of());
+      change(true, server, 0, 1);
+    }
+    stop(0);
+    commit("acknowledged", 1, 1, 2);
+    Directories.delete(directory.resolve("m0"));
+    cutOffFounder(true);
+    start(0, List.of());
+
+    long term = replica(leader(1, 2)).term();
+    assertTrue(founderTakesFirstEntry(term));
+    assertEquals(addresses.subList(0, 1), replica(0).members());
+    founderDoesNotLead("when its leader falls silent");
+    assertTrue(founderTakesFirstEntry(term), "it has begun a term, which unseats the leader");
+    stop(0);
+    start(0, List.of());
+    founderDoesNotLead("at its start");
+
+    cutOffFounder(false);
+    await().atMost(PATIENCE).until(() -> has(0, "acknowledged"));
+    stop(1);
+    commit("with its vote", 2, 0, 2);
+  }
+
+  private void cutOffFounder(boolean cut) {
+    for (int other : List.of(1, 2)) {
+      servers.get(other).orElseThrow().transport().block(addresses.get(0), cut);
+    }
+  }
+
+  private void founderDoesNotLead(String when) {
+    await("it does not lead " + when)
+        .during(Duration.ofMillis(1_500)) // three election timeouts
+        .atMost(Duration.ofSeconds(10))
+        .until(() -> !replica(0).leading());
+  }
+
+  /// What arrives of the log if the line breaks behind its first entry, which names the founder.
+  private boolean founderTakesFirstEntry(long term) throws Exception {
+    String founder = addresses.get(0);
+    AppendEntriesRequest request =
+        AppendEntriesRequest.newBuilder()
+            .setGroupId("group-1-7") // of every TestServer
+            .setServerId(addresses.get(leader(1, 2)))
+            .setPeerId(founder)
+            .setTerm(term)
+            .setPrevLogIndex(0)
+            .setPrevLogTerm(0)
+            .setCommittedIndex(1)
+            .addEntries(
+                EntryMeta.newBuilder()
+                    .setTerm(1)
+                    .setType(EntryType.ENTRY_TYPE_CONFIGURATION)
+                    .addPeers(founder))
+            .build();
+    CompletableFuture<Message> answer = new CompletableFuture<>();
+    RpcRequestClosure done =
+        new RpcRequestClosure(null) {
+          @Override
+          public void sendResponse(Message response) {
+            answer.complete(response);
+          }
+        };
+    RaftServerService node =
+        (RaftServerService)
+            NodeManager.getInstance().get(request.getGroupId(), NodeTuning.peer(founder));
+    Optional.ofNullable(node.handleAppendEntriesRequest(request, done)).ifPresent(answer::complete);
+    return answer.get(10, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
   }
 
   /// A learner has every row and answers reads as of now, and nobody waits for it; then it gets a
   /// vote that counts.
   @Test
   void aLearnerFollowsWithoutAVoteAndGetsOneLater() throws Exception {
+    startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
     changeMembers(VoterChange.ADD_LEARNER, 2);
