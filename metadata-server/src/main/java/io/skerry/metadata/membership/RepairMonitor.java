@@ -104,7 +104,12 @@ public final class RepairMonitor {
         ledger::out,
         facts::finished,
         group -> settled(group, facts),
-        group -> unchangedFor(group).compareTo(AWAITED_MAX) < 0 && writers.need(group));
+        group -> awaited(group, unchangedFor(group), writers));
+  }
+
+  /// Whether the members that leave a group still wait for writers.
+  static boolean awaited(PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
+    return unchanged.compareTo(AWAITED_MAX) < 0 && writers.need(group);
   }
 
   private void noteDown(List<Node> nodes) {

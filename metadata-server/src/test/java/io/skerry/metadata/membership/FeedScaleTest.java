@@ -2,18 +2,35 @@ package io.skerry.metadata.membership;
 
 import static io.skerry.metadata.command.Scene.ALICE;
 import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.MakeDirectory;
+import io.skerry.metadata.command.Mode;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.TrimFeed;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.query.FeedRetention;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.GroupSettings;
+import io.skerry.metadata.raft.TestPki;
+import io.skerry.metadata.raft.TestPorts;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.proto.security.MutualTls;
+import io.skerry.proto.types.Role;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// A change feed is bounded in bytes, too.
 class FeedScaleTest {
-  private static final long BYTES = new FeedRetention(Long.MAX_VALUE, 200).bytes();
+  private static final FeedRetention RETENTION = new FeedRetention(Long.MAX_VALUE, 200);
+  private static final long BYTES = RETENTION.bytes();
 
   private final Scene scene = new Scene();
   private final FeedScale scale = new FeedScale(NAMESPACE, BYTES);
@@ -63,5 +80,38 @@ class FeedScaleTest {
     }
     assertTrue(next.through() > 0);
     assertEquals(scale.through(), next.through());
+  }
+
+  /// Neither their age nor their number would let an event go.
+  @Test
+  void aLeaderDropsWhatIsTooManyBytes(@TempDir Path directory) throws Exception {
+    String self = "127.0.0.1:" + TestPorts.next();
+    MutualTls tls = TestPki.shared("skerry-test").identity(Role.METADATA, "m1");
+    GroupSettings settings =
+        new GroupSettings(1, "skerry-test", 7, directory, self, List.of(self), 300, failure -> {})
+            .withReserve(0, submission -> true);
+    try (RaftTransport transport = new RaftTransport(tls, self);
+        GroupReplica replica = GroupReplica.start(settings, transport)) {
+      await().atMost(Duration.ofSeconds(30)).until(replica::leading);
+      ServiceCommands.submit(replica, Scene.adoption(1));
+      String path = "";
+      for (int depth = 0; depth < 40; depth++) {
+        path += "/" + "d".repeat(250);
+        ServiceCommands.submit(
+            replica, new MakeDirectory(scene.tick(), ALICE, Scene.at(path), Mode.of(0755)));
+      }
+      assertTrue(feedBytes(replica) > BYTES);
+
+      new FeedTrim(replica, RETENTION, InstantSource.system()).run();
+      long left = feedBytes(replica);
+      assertTrue(left <= BYTES && left > BYTES * 3 / 4, left + " bytes");
+    }
+  }
+
+  private static long feedBytes(GroupReplica replica) {
+    try (View view = replica.appliedView()) {
+      List<FeedBatch> rows = view.scan(FeedBatch.after(NAMESPACE, 0), Integer.MAX_VALUE);
+      return rows.stream().mapToLong(FeedBatch::bytes).sum();
+    }
   }
 }

@@ -93,6 +93,19 @@ class RepairReportTest {
   }
 
   @Test
+  void aWriterIsAwaitedForADayAtMost() throws RejectedException {
+    PlacementGroup group = group(1, State.LEAVING, State.FULL);
+    state.put(new Session(7, "user/alice", 0, 0));
+    state.put(new Allocation(7, chunk(1), Scene.NAMESPACE, 1, 1));
+    assertFalse(RepairMonitor.awaited(group, Duration.ZERO, new AwaitedWriters(facts)));
+
+    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1)).decide(state);
+    AwaitedWriters writers = new AwaitedWriters(facts);
+    assertTrue(RepairMonitor.awaited(group, Duration.ofDays(1).minusSeconds(1), writers));
+    assertFalse(RepairMonitor.awaited(group, Duration.ofDays(1), writers));
+  }
+
+  @Test
   void copiesCountThatAreNotListedYet() {
     int chunks = 30_000;
     for (int i = 1; i <= chunks; i++) {

@@ -1,7 +1,9 @@
 package io.skerry.storage.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.storage.store.StartRefusedException;
 import java.nio.file.Path;
@@ -83,6 +85,12 @@ final class StorageConfigTest {
     assertRefused(
         "data: /mnt/1 and /mnt/1/x overlap; name one directory on each disk",
         LEAST.replace("data: data", "data: [/mnt/1, /mnt/1/x]"));
+  }
+
+  @Test
+  void disksAreToldOfBufferedWrites() throws Exception {
+    assertFalse(StorageConfig.parse(LEAST, BASE).disks().bufferedWrites());
+    assertTrue(StorageConfig.parse(LEAST + "bufferedWrites: true", BASE).disks().bufferedWrites());
   }
 
   @Test

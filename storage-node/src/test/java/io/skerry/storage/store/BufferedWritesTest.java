@@ -1,0 +1,49 @@
+package io.skerry.storage.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.skerry.proto.types.ChunkId;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRecord;
+import io.skerry.storage.disks.DiskSet;
+import io.skerry.storage.testing.SealedChunk;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Large chunks are written past the page cache, unless the node is told otherwise.
+final class BufferedWritesTest {
+  private static final int BLOCK = 64 * 1024;
+  private static final int BLOCKS = 40;
+
+  @TempDir private Path folder;
+
+  private DiskSet open(boolean buffered) throws StartRefusedException {
+    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(folder), 0, 1, 60, buffered);
+    return DiskSet.open(spec, Clock.systemUTC());
+  }
+
+  private static boolean direct(DataDirectory data) {
+    return data.store().database().use(handles -> handles.environment().useDirectWrites());
+  }
+
+  @Test
+  void whatWasWrittenBufferedIsReadByANodeThatWritesDirectly() throws Exception {
+    ChunkKey key = new ChunkKey(9, ChunkId.of(77, 1, 1));
+    SealedChunk chunk = SealedChunk.random(1, BLOCKS * BLOCK, BLOCK);
+    try (DiskSet disks = open(/* buffered= */ true)) {
+      chunk.storeIn(disks.store(), key);
+      assertFalse(direct(disks.directories().getFirst()));
+    }
+    try (DiskSet disks = open(/* buffered= */ false)) {
+      DataDirectory data = disks.directories().getFirst();
+      boolean direct = direct(data);
+      assertEquals(data.tryDirectWrites(), direct, "wherever the file system can");
+      ChunkRecord found = disks.store().find(key).orElseThrow();
+      assertEquals(chunk.run(0, BLOCKS), disks.store().read(found, 0, BLOCKS));
+    }
+  }
+}
