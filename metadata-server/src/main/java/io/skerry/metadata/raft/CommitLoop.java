@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -53,7 +52,7 @@ final class CommitLoop implements AutoCloseable {
   private final GroupIdentity identity;
   private final MetadataStore store;
   private final Node node;
-  private final Executor replies;
+  private final BatchAnswers answers;
   private final Consumer<Throwable> fatal;
   private final HoldBook holds;
   private final DelegationTable delegations;
@@ -61,6 +60,7 @@ final class CommitLoop implements AutoCloseable {
   private final Parking parking;
   private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
   private final LoopMeter meter = new LoopMeter();
+  private final Gathering gathering = new Gathering();
   private final Thread thread;
 
   /// What the last batch knew of nodes and placement groups, which only batches of this loop change
@@ -74,12 +74,6 @@ final class CommitLoop implements AutoCloseable {
 
   private volatile long openTerm;
   private volatile boolean closed;
-
-  /// What a batch is told about when it is applied.
-  ///
-  /// @param locked files whose locks it changes
-  private record Effects(
-      List<Draft.Executed> executed, Flight flight, Set<LockWaits.File> locked) {}
 
   /// An entry on its way through the log.
   private record Entry(Draft draft, Proposal proposal, int bytes, long proposedNanos) {}
@@ -103,7 +97,7 @@ final class CommitLoop implements AutoCloseable {
     this.locks = waiters.locks();
     this.parking = new Parking(delegations, identity.group());
     this.node = node;
-    this.replies = replies;
+    this.answers = new BatchAnswers(identity, store, locks, replies);
     this.fatal = fatal;
     this.thread = Thread.ofPlatform().daemon().name("commit-" + identity.group()).start(this::run);
   }
@@ -182,6 +176,9 @@ final class CommitLoop implements AutoCloseable {
       Optional<Entry> ahead = Optional.empty();
       while (!closed) {
         Optional<Draft> next = ahead.isPresent() ? during(ahead.get()) : awaitCommands();
+        if (next.isPresent()) {
+          gather(next.get());
+        }
         ahead = next.flatMap(this::propose);
       }
     } catch (InterruptedException e) {
@@ -201,9 +198,30 @@ final class CommitLoop implements AutoCloseable {
     if (first == null) {
       return Optional.empty();
     }
-    ArrayDeque<Waiting> alone = new ArrayDeque<>(List.of(first));
-    Optional<Draft> draft = more(Optional.empty(), Optional.empty(), alone);
+    return join(Optional.empty(), first);
+  }
+
+  private Optional<Draft> join(Optional<Draft> present, Waiting first) {
+    Optional<Draft> draft = more(present, Optional.empty(), new ArrayDeque<>(List.of(first)));
     return draft.isEmpty() ? draft : more(draft, Optional.empty(), queue);
+  }
+
+  /// Lets those who were just answered join a batch, if they come soon.
+  private void gather(Draft draft) throws InterruptedException {
+    try {
+      while (!draft.full() && !draft.late()) {
+        long patience = gathering.patienceNanos(draft.requests(), System.nanoTime());
+        Waiting next = patience == 0 ? null : queue.poll(patience, TimeUnit.NANOSECONDS);
+        if (next == null) {
+          break;
+        }
+        var _ = join(Optional.of(draft), next);
+      }
+    } catch (InterruptedException e) {
+      giveUp(draft, "this server is stopping");
+      throw e;
+    }
+    gathering.proposed(draft.requests());
   }
 
   /// Waits until the log has decided about an entry, and executes what comes meanwhile. Callers
@@ -221,7 +239,7 @@ final class CommitLoop implements AutoCloseable {
         long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ahead.proposedNanos());
         if (waited > DECISION_MILLIS) {
           String why = "no majority has answered for " + waited + " ms";
-          refuse(ahead.draft().executed(), ErrorCode.RETRY, why);
+          answers.refuse(ahead.draft().executed(), ErrorCode.RETRY, why);
           draft.ifPresent(it -> giveUp(it, why));
           draft = Optional.empty();
           refuseQueued(why);
@@ -233,7 +251,7 @@ final class CommitLoop implements AutoCloseable {
         look = Math.min(2 * look, TimeUnit.MILLISECONDS.toMicros(POLL_MILLIS));
       }
     } catch (InterruptedException e) {
-      refuse(ahead.draft().executed(), ErrorCode.RETRY, "this server is stopping");
+      answers.refuse(ahead.draft().executed(), ErrorCode.RETRY, "this server is stopping");
       draft.ifPresent(it -> giveUp(it, "this server is stopping"));
       throw e;
     }
@@ -242,13 +260,16 @@ final class CommitLoop implements AutoCloseable {
       draft.ifPresent(it -> giveUp(it, "what it was executed over has not been committed"));
       return Optional.empty();
     }
+    long now = System.nanoTime();
+    long flight = now - ahead.proposedNanos();
+    gathering.applied(ahead.draft().requests(), draft.map(Draft::requests).orElse(0), flight, now);
     meter.batch(
         new LoopMeter.Batch(
             ahead.draft().executed().size(),
             ahead.bytes(),
             ahead.draft().waitingNanos(),
             ahead.draft().executionNanos(),
-            System.nanoTime() - ahead.proposedNanos()));
+            flight));
     return draft.filter(Draft::late).isPresent() ? draft : more(draft, Optional.empty(), queue);
   }
 
@@ -315,11 +336,10 @@ final class CommitLoop implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.error("{}: a batch of {} commands failed", identity, draft.executed().size(), e);
       draft.flight().over();
-      refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
+      answers.refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
       return Optional.empty();
     }
-    Effects effects = new Effects(draft.executed(), draft.flight(), draft.locked());
-    Proposal proposal = new Proposal(result -> answer(effects, result));
+    Proposal proposal = answers.whenDecided(draft);
     long proposed = System.nanoTime();
     node.apply(new Task(ByteBuffer.wrap(entry), proposal, draft.term()));
     return Optional.of(new Entry(draft, proposal, entry.length, proposed));
@@ -329,7 +349,7 @@ final class CommitLoop implements AutoCloseable {
   private void giveUp(Draft draft, String why) {
     draft.flight().over();
     draft.close();
-    refuse(draft.executed(), ErrorCode.RETRY, why);
+    answers.refuse(draft.executed(), ErrorCode.RETRY, why);
   }
 
   private void park(Waiting waiting, Wait wait) {
@@ -346,39 +366,9 @@ final class CommitLoop implements AutoCloseable {
     return entry;
   }
 
-  /// Called by the thread that applies, which must not wait.
-  private void answer(Effects effects, Proposal.Result result) {
-    List<Draft.Executed> executed = effects.executed();
-    effects.flight().over();
-    if (!result.status().isOk()) {
-      LOG.info("{}: outcome of a batch is unknown: {}", identity, result.status());
-      refuse(executed, ErrorCode.RETRY, "leadership was lost; the outcome is not known here");
-      return;
-    }
-    replies.execute(
-        () -> {
-          try (View view = new AppliedView(store.view())) {
-            for (Draft.Executed one : executed) {
-              one.waiting().committed(new Committed(one.outcome(), result.index()), view);
-            }
-            locks.changed(effects.locked(), view);
-          } catch (RuntimeException e) {
-            LOG.error("{}: answers of a batch were lost", identity, e);
-            executed.forEach(
-                one -> one.waiting().refuse(ErrorCode.RETRY, "the answer could not be made"));
-          } finally {
-            executed.forEach(one -> one.waiting().answer().delivered());
-          }
-        });
-  }
-
   private void refuseQueued(String message) {
     List<Waiting> waiting = new ArrayList<>();
     queue.drainTo(waiting);
-    replies.execute(() -> waiting.forEach(one -> one.refuse(ErrorCode.RETRY, message)));
-  }
-
-  private void refuse(List<Draft.Executed> executed, ErrorCode code, String message) {
-    replies.execute(() -> executed.forEach(one -> one.waiting().refuse(code, message)));
+    answers.refuseWaiting(waiting, message);
   }
 }

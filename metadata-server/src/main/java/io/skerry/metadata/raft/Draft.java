@@ -37,6 +37,7 @@ final class Draft implements AutoCloseable {
   private final Batch batch;
   private final Flight flight;
   private final List<Executed> executed = new ArrayList<>();
+  private int requests;
   private long waitingNanos;
   private long executionNanos;
 
@@ -66,6 +67,11 @@ final class Draft implements AutoCloseable {
   /// Commands with their outcomes, in their order.
   List<Executed> executed() {
     return executed;
+  }
+
+  /// Commands of clients among them.
+  int requests() {
+    return requests;
   }
 
   /// How long its first command had waited.
@@ -113,6 +119,7 @@ final class Draft implements AutoCloseable {
       Optional<Outcome> outcome = batch.tryExecute(next.submission());
       if (outcome.isPresent()) {
         executed.add(new Executed(next, outcome.get()));
+        requests += next.submission().request().isPresent() ? 1 : 0;
       } else {
         blocked.accept(next);
       }

@@ -1,0 +1,58 @@
+package io.skerry.metadata.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/// A batch waits for those who were just answered, not for long, and seldom in vain.
+final class GatheringTest {
+  private static final long FLIGHT = 1_000_000;
+  private static final int ROUNDS = 1_000;
+
+  private final Gathering gathering = new Gathering();
+
+  @Test
+  void aCallerAloneNeverWaits() {
+    gathering.applied(1, 0, FLIGHT, 0);
+    assertEquals(0, gathering.patienceNanos(1, 1));
+  }
+
+  @Test
+  void aBatchGoesWhenAllAreBack() {
+    gathering.applied(15, 1, FLIGHT, 0);
+    assertEquals(2 * FLIGHT - 7, gathering.patienceNanos(15, 7));
+    assertEquals(0, gathering.patienceNanos(16, 7));
+  }
+
+  @Test
+  void aLargeBatchWaitsForNobody() {
+    gathering.applied(500, Gathering.COMMANDS_MAX, FLIGHT, 0);
+    assertEquals(0, gathering.patienceNanos(Gathering.COMMANDS_MAX, 0));
+  }
+
+  @Test
+  void aLongLineMakesNobodyWaitLonger() {
+    gathering.applied(8, 0, 80 * FLIGHT, 0);
+    assertEquals(Gathering.PATIENCE_NANOS_MAX, gathering.patienceNanos(1, 0));
+    assertEquals(0, gathering.patienceNanos(1, Gathering.PATIENCE_NANOS_MAX + 1));
+  }
+
+  @Test
+  void waitingThatIsInVainBecomesRareAndComesBackWhenItPays() {
+    assertTrue(waits(0) < ROUNDS / 40);
+    assertTrue(waits(8) >= ROUNDS - Gathering.REST_MAX);
+  }
+
+  /// How many batches wait if so many of eight callers come back in time.
+  private int waits(int back) {
+    int waits = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      gathering.applied(8, 1, FLIGHT, 0);
+      boolean waiting = gathering.patienceNanos(1, 0) > 0;
+      gathering.proposed(waiting ? 1 + back : 1);
+      waits += waiting ? 1 : 0;
+    }
+    return waits;
+  }
+}
