@@ -11,6 +11,7 @@ import io.skerry.metadata.model.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +45,9 @@ public final class Overlay implements StateReader {
   private final List<Runnable> whenMerged = new ArrayList<>();
   private Optional<ClusterMap> map;
   private long inlineBytes;
+
+  /// Those that have changes: each command is asked about many that it has not touched.
+  private final Set<Table> tables = EnumSet.noneOf(Table.class);
 
   /// Over a state that nobody has files of open, or over another overlay, whose holds these are.
   public Overlay(StateReader below) {
@@ -101,6 +105,7 @@ public final class Overlay implements StateReader {
     Overlay same = new Overlay(newer, holds);
     same.changed.putAll(changed);
     same.known.putAll(changed);
+    same.tables.addAll(tables);
     return Optional.of(same);
   }
 
@@ -108,7 +113,7 @@ public final class Overlay implements StateReader {
   /// depends on all of them.
   public ClusterMap clusterMap() {
     if (map.isEmpty()) {
-      boolean same = below instanceof Overlay && changed.keySet().stream().noneMatch(Overlay::maps);
+      boolean same = below instanceof Overlay && !mapChanged();
       map = Optional.of(same ? ((Overlay) below).clusterMap() : ClusterMap.of(this));
     }
     return map.get();
@@ -117,7 +122,11 @@ public final class Overlay implements StateReader {
   /// The nodes and placement groups of the state below, if they were asked for and stay as they
   /// are.
   public Optional<ClusterMap> unchangedMap() {
-    return changed.keySet().stream().anyMatch(Overlay::maps) ? Optional.empty() : map;
+    return mapChanged() ? Optional.empty() : map;
+  }
+
+  private boolean mapChanged() {
+    return tables.stream().anyMatch(Overlay::maps);
   }
 
   /// Contents and values of extended attributes among the rows written so far; other rows are
@@ -128,13 +137,14 @@ public final class Overlay implements StateReader {
 
   private void change(RowKey<?> key, Optional<Row> row) {
     changed.put(key, row);
+    tables.add(key.table());
     known.put(key, row);
     if (row.isPresent() && row.get() instanceof InlineBytes content) {
       inlineBytes += content.sealed().length;
     } else if (row.isPresent() && row.get() instanceof ExtendedAttribute attribute) {
       inlineBytes += attribute.value().length;
     }
-    if (maps(key)) {
+    if (maps(key.table())) {
       map = Optional.empty();
     }
   }
@@ -143,8 +153,8 @@ public final class Overlay implements StateReader {
     return key.table() == Table.INLINE_BYTES || key.table() == Table.EXTENDED_ATTRIBUTE;
   }
 
-  private static boolean maps(RowKey<?> key) {
-    return key.table() == Table.NODE || key.table() == Table.PLACEMENT_GROUP;
+  private static boolean maps(Table table) {
+    return table == Table.NODE || table == Table.PLACEMENT_GROUP;
   }
 
   /// The next id of a kind; never given out again once this overlay is committed.
@@ -171,6 +181,9 @@ public final class Overlay implements StateReader {
 
   /// The changes of one table in key order; without a row where it was deleted.
   public Map<RowKey<?>, Optional<Row>> changed(Table table) {
+    if (!tables.contains(table)) {
+      return Collections.emptySortedMap();
+    }
     NavigableMap<RowKey<?>, Optional<Row>> tail = changed.tailMap(new RowKey<>(table, FIRST), true);
     int next = TABLES.indexOf(table) + 1;
     return next == TABLES.size()

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// What was read lately of one database, decoded: a path is walked through the same few rows again
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What must never happen is that a reader puts in what it read before a change and the change does
 /// not see it. So a change first says its index, then changes rows here; and a reader puts a row
-/// in, under the lock of that one place, only if no newer index has been said.
+/// in, under the lock of that one place, only if no newer index has been said. A change that finds
+/// no reader at that work needs no locks to see what is here.
 final class RowCache {
   /// The part of the heap that all databases of the process may take together.
   private static final long HEAP_PARTS = 8;
@@ -33,6 +35,14 @@ final class RowCache {
           .weigher((Place place, Kept kept) -> kept.weight() + place.key().bytes().length)
           .executor(Runnable::run)
           .build();
+
+  /// Hashes of keys that were read from a database lately, the doorkeeper of TinyLFU (Einziger,
+  /// Friedman, Manes, 2017). Most rows that a command reads are read once, and would only be copied
+  /// by the collector until they are pushed out. Without a lock: a lost hash costs one read.
+  private static final int[] SEEN = new int[1 << 16];
+
+  /// Readers that are about to put a row in.
+  private final AtomicInteger admitting = new AtomicInteger();
 
   /// Index of the entry whose rows were changed here last.
   private volatile long changing;
@@ -77,19 +87,36 @@ final class RowCache {
         .filter(kept -> kept.index() <= view);
   }
 
-  /// Decodes what a view of this index has read, and keeps it if it is still so.
+  /// Decodes what a view of this index has read, and keeps it if it is still so and was read
+  /// before.
   ///
   /// @param value null: there is no such row
   Kept decode(RowKey<?> key, byte @Nullable [] value, long view) {
     Kept kept =
         value == null ? new Kept(Optional.empty(), view, ENTRY_BYTES) : Kept.of(key.table(), value);
-    if (changing <= view) {
-      SHARED
-          .asMap()
-          .compute(
-              new Place(this, key), (place, old) -> old == null && changing <= view ? kept : old);
+    Place place = new Place(this, key);
+    if (seenBefore(place) && changing <= view) {
+      admitting.incrementAndGet();
+      try {
+        SHARED.asMap().compute(place, (_, old) -> old == null && changing <= view ? kept : old);
+      } finally {
+        admitting.decrementAndGet();
+      }
     }
     return kept;
+  }
+
+  private static boolean seenBefore(Place place) {
+    int hash = place.hashCode();
+    int slot = (hash ^ (hash >>> Short.SIZE)) & (SEEN.length - 1);
+    boolean seen = SEEN[slot] == hash;
+    SEEN[slot] = hash;
+    return seen;
+  }
+
+  /// Whether a change may pass over a place: who comes to it later sees the change's index.
+  private boolean vacant(Place place) {
+    return admitting.get() == 0 && !SHARED.asMap().containsKey(place);
   }
 
   /// Rows are about to change with the entry of this index; each is then changed here.
@@ -110,21 +137,20 @@ final class RowCache {
   }
 
   void remove(RowKey<?> key) {
-    if (keeps(key.table())) {
-      SHARED.invalidate(new Place(this, key));
+    Place place = new Place(this, key);
+    if (keeps(key.table()) && !vacant(place)) {
+      SHARED.invalidate(place);
     }
   }
 
   /// Changes a row if it is here: who reads it now and then will do so again.
   void put(RowKey<?> key, byte[] value) {
-    if (!keeps(key.table())) {
+    Place place = new Place(this, key);
+    if (!keeps(key.table()) || vacant(place)) {
       return;
     }
     // Not computeIfPresent: that looks without the lock first, and misses what is being put in.
-    SHARED
-        .asMap()
-        .compute(
-            new Place(this, key), (place, old) -> old == null ? null : Kept.of(key.table(), value));
+    SHARED.asMap().compute(place, (_, old) -> old == null ? null : Kept.of(key.table(), value));
   }
 
   /// Takes everything out; the database is closed.

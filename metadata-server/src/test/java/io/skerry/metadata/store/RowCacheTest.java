@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,10 +63,23 @@ final class RowCacheTest {
         .orElse(UNKNOWN);
   }
 
+  private RowCache.Kept readTwice(RowKey<?> key, byte @Nullable [] value, long view) {
+    cache.decode(key, value, view);
+    return cache.decode(key, value, view);
+  }
+
+  @Test
+  void whatIsReadOnceIsNotKept() {
+    cache.decode(key(1), stored(5, row(1, 50)), 5);
+    assertEquals(UNKNOWN, known(cache, 1, 5));
+    cache.decode(key(1), stored(5, row(1, 50)), 5);
+    assertEquals(row(1, 50).toString(), known(cache, 1, 5));
+  }
+
   @Test
   void aRowIsForViewsThatAreNotOlderThanItsLastChange() {
     cache.begin(5);
-    assertEquals(Optional.of(row(1, 50)), cache.decode(key(1), stored(5, row(1, 50)), 7).row());
+    assertEquals(Optional.of(row(1, 50)), readTwice(key(1), stored(5, row(1, 50)), 7).row());
     assertEquals(row(1, 50).toString(), known(cache, 1, 5));
     assertEquals(row(1, 50).toString(), known(cache, 1, 9));
     assertEquals(UNKNOWN, known(cache, 1, 4));
@@ -76,11 +90,11 @@ final class RowCacheTest {
   void whatWasReadBeforeAChangeIsNotKeptAfterIt() {
     cache.begin(6);
     cache.remove(key(1));
-    cache.decode(key(1), stored(5, row(1, 50)), 5);
+    readTwice(key(1), stored(5, row(1, 50)), 5);
     assertEquals(UNKNOWN, known(cache, 1, 5));
-    cache.decode(key(2), null, 5);
+    readTwice(key(2), null, 5);
     assertEquals(UNKNOWN, known(cache, 2, 5));
-    cache.decode(key(1), stored(6, row(1, 60)), 6);
+    readTwice(key(1), stored(6, row(1, 60)), 6);
     cache.begin(7);
     cache.remove(key(1));
     assertEquals(UNKNOWN, known(cache, 1, 7));
@@ -89,8 +103,8 @@ final class RowCacheTest {
   @Test
   void whoReadsARowAgainFindsItAsItWasChangedLast() {
     cache.begin(5);
-    cache.decode(key(1), stored(4, row(1, 40)), 5);
-    cache.decode(key(2), null, 5);
+    readTwice(key(1), stored(4, row(1, 40)), 5);
+    readTwice(key(2), null, 5);
     assertEquals(ABSENT, known(cache, 2, 6));
     cache.begin(7);
     cache.put(key(1), stored(7, row(1, 70)));
