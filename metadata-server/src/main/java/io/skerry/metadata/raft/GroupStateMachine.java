@@ -163,6 +163,11 @@ final class GroupStateMachine extends StateMachineAdapter {
 
   @Override
   public void onError(RaftException failure) {
+    failed(failure);
+  }
+
+  /// Ends the replica; from any thread.
+  void failed(Throwable failure) {
     events.fatal(failure);
   }
 }

@@ -54,7 +54,7 @@ public final class NodeTuning {
   static NodeOptions options(
       GroupSettings settings, TransportOptions options, GroupStateMachine machine, LoneVote vote) {
     Path directory = settings.directory();
-    options.setServiceFactory(new Storages(vote));
+    options.setServiceFactory(new Storages(vote, machine));
     options.setFsm(machine);
     options.setInitialConf(configuration(settings));
     options.setElectionTimeoutMs(settings.electionTimeoutMillis());
@@ -97,7 +97,7 @@ public final class NodeTuning {
     RaftOptions options = new RaftOptions();
     options.setSync(true);
     options.setSyncMeta(true);
-    options.setEnableLogEntryChecksum(true);
+    options.setEnableLogEntryChecksum(false); // the log has a faster one (ADR 0107)
     options.setMaxElectionDelayMs(MAX_ELECTION_DELAY_MILLIS);
     options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION);
     options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
@@ -112,9 +112,11 @@ public final class NodeTuning {
   /// As the library makes them, but for the log and the vote.
   private static final class Storages extends DefaultJRaftServiceFactory {
     private final LoneVote vote;
+    private final GroupStateMachine machine;
 
-    Storages(LoneVote vote) {
+    Storages(LoneVote vote, GroupStateMachine machine) {
       this.vote = vote;
+      this.machine = machine;
     }
 
     @Override
@@ -124,7 +126,7 @@ public final class NodeTuning {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-      return new RaftLogStorage(Path.of(uri), options);
+      return new RaftLogStorage(Path.of(uri), options, machine::failed);
     }
   }
 }

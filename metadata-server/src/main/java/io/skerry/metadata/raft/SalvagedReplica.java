@@ -18,6 +18,7 @@ import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ public final class SalvagedReplica implements AutoCloseable {
     LogStorageOptions options = new LogStorageOptions();
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(new DefaultJRaftServiceFactory().createLogEntryCodecFactory());
-    RaftLogStorage log = new RaftLogStorage(directory, new RaftOptions());
+    RaftLogStorage log = new RaftLogStorage(directory, new RaftOptions(), _ -> {});
     try {
       if (!Files.isDirectory(directory) || !log.init(options)) {
         throw new IOException("its Raft log is missing or damaged");
@@ -128,7 +129,7 @@ public final class SalvagedReplica implements AutoCloseable {
       while (index < log.getLastLogIndex()) {
         take(log.getEntry(index + 1));
       }
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       damage = Optional.of(source + ": " + e.getMessage());
       index = Math.max(index, state.appliedIndex());
     } finally {
@@ -137,7 +138,7 @@ public final class SalvagedReplica implements AutoCloseable {
   }
 
   private void take(@Nullable LogEntry entry) throws IOException {
-    if (entry == null || entry.isCorrupted()) {
+    if (entry == null) {
       throw new IOException("its Raft log is damaged behind entry " + index);
     }
     index++;

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.log;
 
+import io.skerry.metadata.raft.log.Places.Place;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,13 +116,20 @@ final class EntryLog implements Closeable {
   }
 
   /// The bytes of an entry, if it is there.
+  ///
+  /// @throws DamagedLogException if they are not those that were written
   synchronized Optional<byte[]> read(long index) throws IOException {
     if (index < first || index >= next) {
       return Optional.empty();
     }
-    long place = places.get(index - first);
-    Segment segment = Optional.ofNullable(segments.get(Places.segment(place))).orElseThrow();
-    return Optional.of(segment.read(Places.offset(place)));
+    Place place = places.get(index - first);
+    Segment segment = Optional.ofNullable(segments.get(place.segment())).orElseThrow();
+    Optional<byte[]> entry = segment.read(place.offset()).filter(place::holds);
+    if (entry.isEmpty()) {
+      throw new DamagedLogException(
+          "the Raft log in " + directory + " is damaged in " + name(place.segment()));
+    }
+    return entry;
   }
 
   /// Adds entries behind the last one.
@@ -163,7 +171,7 @@ final class EntryLog implements Closeable {
       sequence++;
       place(newFirst, start);
       for (LoggedEntry entry : entries) {
-        places.add(Places.place(segment.number(), at));
+        places.add(Place.of(segment.number(), at, ByteBuffer.wrap(entry.bytes())));
         at += LoggedEntry.HEADER_BYTES + entry.bytes().length;
       }
       next = start + entries.size();
@@ -200,7 +208,7 @@ final class EntryLog implements Closeable {
 
   /// Lets go of files of which no entry is needed. That they are not is on the disk already.
   private void retire() throws IOException {
-    int oldest = places.size() == 0 ? used.getLast().number() : Places.segment(places.get(0));
+    int oldest = places.size() == 0 ? used.getLast().number() : places.get(0).segment();
     while (used.getFirst().number() != oldest) {
       release(used.removeFirst());
     }

@@ -65,7 +65,7 @@ final class FormerLog {
     List<LoggedEntry> entries = new ArrayList<>();
     for (long index = former.getFirstLogIndex(); index <= last; index++) {
       LogEntry entry = former.getEntry(index);
-      if (entry == null) {
+      if (entry == null || entry.isCorrupted()) {
         throw new IOException("entry " + index + " of the Raft log cannot be read");
       }
       boolean membership = entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;

@@ -45,7 +45,6 @@ final class LatestEntries {
     entries.clear();
   }
 
-  /// Without its checksum, which is for what has been on a disk; a follower makes one of its own.
   private static LogEntry copy(LogEntry entry) {
     LogEntry copy = new LogEntry(entry.getType());
     copy.setId(entry.getId().copy());

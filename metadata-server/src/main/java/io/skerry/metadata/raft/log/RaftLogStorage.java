@@ -11,9 +11,11 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +27,14 @@ public final class RaftLogStorage implements LogStorage {
 
   private final Path directory;
   private final RaftOptions options;
+  private final Consumer<Throwable> damaged;
   private final LatestEntries latest = new LatestEntries();
   private Optional<Opened> opened = Optional.empty();
 
   /// @param options of the library, by which logs of former versions were written
-  public RaftLogStorage(Path directory, RaftOptions options) {
+  /// @param damaged is told of an entry that is no longer what was written; must not wait
+  public RaftLogStorage(Path directory, RaftOptions options, Consumer<Throwable> damaged) {
+    this.damaged = damaged;
     this.directory = directory;
     this.options = options;
   }
@@ -57,7 +62,7 @@ public final class RaftLogStorage implements LogStorage {
         noteMembers(index, wanted.getConfigurationManager());
       }
       return true;
-    } catch (IOException | IllegalStateException e) {
+    } catch (IOException | UncheckedIOException | IllegalStateException e) {
       LOG.error("the Raft log cannot be opened: {}", e.getMessage());
       return false;
     }
@@ -101,8 +106,11 @@ public final class RaftLogStorage implements LogStorage {
     try {
       return now.log().read(index).map(now.decoder()::decode).orElse(null);
     } catch (IOException e) {
-      LOG.error("entry {} of the Raft log in {} cannot be read", index, directory, e);
-      return null;
+      // Answered with none, the library would take it for an entry of another term and drop it.
+      String what = "entry " + index + " of the Raft log in " + directory + " cannot be read";
+      UncheckedIOException failure = new UncheckedIOException(what + ": " + e.getMessage(), e);
+      damaged.accept(failure);
+      throw failure;
     }
   }
 

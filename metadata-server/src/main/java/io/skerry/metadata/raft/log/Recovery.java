@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.log;
 
+import io.skerry.metadata.raft.log.Places.Place;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class Recovery {
   private long sequence;
 
   /// A frame with the places of its entries, and the indexes of those that name members.
-  private record Kept(Frame frame, List<Long> places, List<Long> memberships) {}
+  private record Kept(Frame frame, List<Place> places, List<Long> memberships) {}
 
   /// One file with its frames from the beginning, as far as each follows the one before.
   private record Written(int number, List<Kept> frames, int end, long highestBeyond) {
@@ -83,7 +84,8 @@ final class Recovery {
     int at = from;
     for (int i = 0; i < frame.count(); i++) {
       int header = bytes.getInt(at);
-      kept.places().add(Places.place(number, at));
+      ByteBuffer entry = bytes.slice(at + LoggedEntry.HEADER_BYTES, LoggedEntry.length(header));
+      kept.places().add(Place.of(number, at, entry));
       if (LoggedEntry.membership(header)) {
         kept.memberships().add(frame.start() + i);
       }

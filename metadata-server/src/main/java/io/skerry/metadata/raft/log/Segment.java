@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 
 /// One file of a log. Its room is written with zeros before frames come, some of it at a time, and
 /// used again when the entries in it are needed no longer: a file system that need not note new
@@ -138,14 +139,18 @@ final class Segment implements Closeable {
     }
   }
 
-  /// The bytes of an entry.
-  byte[] read(long offset) throws IOException {
+  /// The bytes of an entry; empty if it claims more than a file has.
+  Optional<byte[]> read(long offset) throws IOException {
     byte[] header = new byte[LoggedEntry.HEADER_BYTES];
     in.seek(offset);
     in.readFully(header);
-    byte[] entry = new byte[LoggedEntry.length(ByteBuffer.wrap(header).getInt())];
+    int length = LoggedEntry.length(ByteBuffer.wrap(header).getInt());
+    if (length > in.length() - offset - header.length) {
+      return Optional.empty();
+    }
+    byte[] entry = new byte[length];
     in.readFully(entry);
-    return entry;
+    return Optional.of(entry);
   }
 
   void delete() throws IOException {

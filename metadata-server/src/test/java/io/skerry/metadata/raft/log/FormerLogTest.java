@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,9 +78,9 @@ final class FormerLogTest {
     former.shutdown();
     Files.write(folder.resolve("segment-0.log"), new byte[100]); // of an attempt that was cut short
 
-    assertTaken(new RaftLogStorage(folder, new RaftOptions()));
+    assertTaken(new RaftLogStorage(folder, new RaftOptions(), Assertions::fail));
     assertFalse(Files.exists(folder.resolve("CURRENT")));
-    assertTaken(new RaftLogStorage(folder, new RaftOptions()));
+    assertTaken(new RaftLogStorage(folder, new RaftOptions(), Assertions::fail));
     try (Stream<Path> files = Files.list(folder)) {
       assertTrue(files.allMatch(file -> file.toString().endsWith(".log")));
     }

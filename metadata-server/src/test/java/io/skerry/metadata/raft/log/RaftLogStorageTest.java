@@ -2,6 +2,7 @@ package io.skerry.metadata.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -12,8 +13,12 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,10 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class RaftLogStorageTest {
   private static final int ENTRIES = 10;
 
+  private final List<Throwable> damage = new ArrayList<>();
+  private final Path folder;
   private final LogStorage log;
 
   RaftLogStorageTest(@TempDir Path folder) {
-    log = new RaftLogStorage(folder, new RaftOptions());
+    this.folder = folder;
+    log = new RaftLogStorage(folder, new RaftOptions(), damage::add);
   }
 
   @BeforeEach
@@ -76,5 +84,25 @@ final class RaftLogStorageTest {
     assertTrue(log.appendEntry(entry(ENTRIES + 1, 1)));
     assertTrue(log.reset(2 * ENTRIES));
     assertNull(log.getEntry(ENTRIES + 1));
+  }
+
+  /// Every byte of the first entry and of its length, one after the other.
+  @Test
+  void anEntryThatRotsWhileTheLogIsOpenEndsTheReplica() throws IOException {
+    Path file = folder.resolve(EntryLog.name(0));
+    byte[] whole = Files.readAllBytes(file);
+    int begin = Segment.HEADER_BYTES + Frame.HEADER_BYTES;
+    int length = LoggedEntry.length(ByteBuffer.wrap(whole).getInt(begin));
+    for (int at = begin; at < begin + LoggedEntry.HEADER_BYTES + length; at++) {
+      byte[] rotten = whole.clone();
+      rotten[at] ^= 0x40;
+      Files.write(file, rotten);
+      Throwable thrown = assertThrows(UncheckedIOException.class, () -> log.getEntry(1));
+      assertTrue(String.valueOf(thrown.getMessage()).endsWith("is damaged in segment-0.log"));
+      assertEquals(List.of(thrown), damage);
+      damage.clear();
+    }
+    Files.write(file, whole);
+    assertEquals(entry(1, 1), log.getEntry(1));
   }
 }
