@@ -113,7 +113,7 @@ public final class HealthCheck {
                 progress.words().filter(it -> !problems.isEmpty()).stream(),
                 repair.movement().stream(),
                 repair.awaited().stream(),
-                repair.crowding().stream(),
+                RepairReport.crowding(rows).stream(),
                 held.stream(),
                 compaction.activity().stream(),
                 rows.unreported().stream().map(HealthCheck::unreported).distinct(),

@@ -57,7 +57,7 @@ public final class NodeTasks {
 
   /// A copy to fetch from one of the sources.
   ///
-  /// @param replace whether what the node may have of it is known not to be good
+  /// @param replace whether what the node may have of it may not be good, and must be read
   /// @param sources members of the placement group that may hold the chunk, the best first
   /// @param rebuild what it can be made of if no source has it, if it is a fragment
   public record Fetch(
@@ -202,11 +202,13 @@ public final class NodeTasks {
     if (rebuild.isPresent()) {
       sources = sources.stream().filter(source -> up(state, source)).toList();
     }
+    // What a node has kept of a fragment will be the only copy: another is given up for it.
+    boolean replace = debt.replace() || group.get().striped();
     // Who owes may yet hold what nobody else has, since a receipt was lost: unless a node is up
     // that surely has it, it is asked in any case, though new copies are not for who leaves.
     return owing.get().writes()
             || CodedChunks.holders(state, chunk.get()).stream().noneMatch(node -> up(state, node))
-        ? Optional.of(new Fetch(chunk.get(), group.get(), debt.replace(), sources, rebuild))
+        ? Optional.of(new Fetch(chunk.get(), group.get(), replace, sources, rebuild))
         : Optional.empty();
   }
 

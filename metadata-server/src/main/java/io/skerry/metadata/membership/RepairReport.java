@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.placement.SpreadPlanner;
+import io.skerry.metadata.placement.Stripes;
 import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,16 +301,25 @@ final class RepairReport {
                 replacements(moving)));
   }
 
-  /// That groups could be spread further; empty while none could.
-  Optional<String> crowding() {
+  /// That groups or stripes could be spread further; empty while none could.
+  static List<String> crowding(RootRows rows) {
     List<PlacementGroup> crowded = SpreadPlanner.crowdedOf(rows.nodes(), rows.placementGroups());
-    if (crowded.isEmpty()) {
-      return Optional.empty();
+    List<PlacementGroup> copies = crowded.stream().filter(group -> !group.striped()).toList();
+    List<PlacementGroup> fragments = crowded.stream().filter(PlacementGroup::striped).toList();
+    List<String> lines = new ArrayList<>();
+    if (!copies.isEmpty()) {
+      lines.add(
+          ("%d placement groups lie at fewer sites or in fewer racks than they could, until"
+                  + " balancing finds room for them: %s")
+              .formatted(copies.size(), named(copies)));
     }
-    return Optional.of(
-        ("%d placement groups lie at fewer sites or in fewer racks than they could, until"
-                + " balancing finds room for them: %s")
-            .formatted(crowded.size(), named(crowded)));
+    if (!fragments.isEmpty()) {
+      lines.add(
+          ("%d stripes have more fragments at one site or in one rack than they need to, until"
+                  + " balancing finds room for them: %s")
+              .formatted(Stripes.of(fragments).size(), named(fragments)));
+    }
+    return lines;
   }
 
   /// Whether a copy is owed only because it moves.

@@ -115,7 +115,8 @@ public final class BalancePlanner {
   /// Whether a plan may find something, by the same kind of look.
   public static boolean due(List<Node> nodes, List<PlacementGroup> groups, Rule rule) {
     return uneven(nodes, rule)
-        || (rule.movesMax() > 0 && groups.stream().anyMatch(new SpreadPlanner(nodes)::crowded));
+        || (rule.movesMax() > 0
+            && groups.stream().anyMatch(new SpreadPlanner(nodes, groups)::crowded));
   }
 
   /// Whether every group has all its members on nodes that are up, so that repair needs nothing.
@@ -149,7 +150,7 @@ public final class BalancePlanner {
     if (urgent) {
       planner.evenOut();
     }
-    planner.spreadOut(groups, new SpreadPlanner(nodes));
+    planner.spreadOut(groups, new SpreadPlanner(nodes, groups));
     if (uneven && !urgent) {
       planner.evenOut();
     }
@@ -186,21 +187,22 @@ public final class BalancePlanner {
 
   private void spreadOut(List<PlacementGroup> groups, SpreadPlanner spread) {
     List<NodeFill> targets = emptiestFirst();
-    for (PlacementGroup group : groups) {
+    for (PlacementGroup group : spread.crowdedOf(groups)) {
       if (movesLeft > 0
           && !moved.containsKey(group.id())
           && group.members().size() == group.copies()
-          && spread.crowded(group)) {
+          && !stripes.othersMove(group)) {
         spreadOut(group, targets, spread);
       }
     }
   }
 
   private void spreadOut(PlacementGroup group, List<NodeFill> targets, SpreadPlanner spread) {
-    List<Node> members = group.full().stream().map(id -> fillOf(id).node()).toList();
+    List<Node> members = spread.together(group);
     Optional<NodeFill> target =
         targets.stream()
-            .filter(fill -> group.member(fill.id()).isEmpty() && mayTake(fill, group))
+            .filter(fill -> group.member(fill.id()).isEmpty() && !members.contains(fill.node()))
+            .filter(fill -> mayTake(fill, group))
             .filter(fill -> !spread.replaceable(group, fill.node()).isEmpty())
             .min(
                 Comparator.comparing(
@@ -361,7 +363,7 @@ public final class BalancePlanner {
     List<Node> after = new ArrayList<>(before);
     after.remove(source.node());
     after.add(target.node());
-    return Spread.keeps(before, after);
+    return !stripes.othersMove(group) && Spread.keeps(before, after);
   }
 
   /// Bytes that bring the first of two nodes to the average, or if both are on one side of it, one

@@ -1,6 +1,7 @@
 package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.Node;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -26,13 +27,12 @@ final class Spread {
         && crowding(after, Node::place) <= crowding(before, Node::place);
   }
 
-  /// Whether they are spread better: over sites, or equally over sites and better over racks.
-  static boolean widens(List<Node> before, List<Node> after) {
-    long bySites =
-        crowding(after, node -> node.place().site())
-            - crowding(before, node -> node.place().site());
-    return bySites < 0
-        || (bySites == 0 && crowding(after, Node::place) < crowding(before, Node::place));
+  /// Whether they are spread better with one of them at another place: over sites, or equally over
+  /// sites and better over racks.
+  static boolean widens(List<Node> members, Node member, Node.Place to) {
+    List<Node> others = new ArrayList<>(members);
+    others.remove(member);
+    return rank(others, to) < rank(others, member.place());
   }
 
   /// Pairs of members that fail together; each counted twice, and each member with itself.
@@ -54,7 +54,7 @@ final class Spread {
     return count;
   }
 
-  private static long inRack(List<Node> members, Node.Place place) {
+  static long inRack(List<Node> members, Node.Place place) {
     long count = 0;
     for (Node member : members) {
       count += member.place().equals(place) ? 1 : 0;

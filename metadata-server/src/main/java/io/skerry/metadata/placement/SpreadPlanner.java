@@ -7,60 +7,114 @@ import io.skerry.metadata.model.PlacementGroup.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /// Finds placement groups whose copies lie at fewer sites, or in fewer racks, than they could:
 /// repair takes what there is while a site is away (ADR 0091). Each move that it suggests spreads a
-/// group further and no other move undoes that, so there is a last one. Groups that are bound to
-/// sites, and fragments, are left alone.
+/// group further and no other move undoes that, so there is a last one. A fragment is spread among
+/// the others of its stripe. Groups that are bound to sites are left alone.
 public final class SpreadPlanner {
-  private final SortedMap<Integer, Node> nodes = new TreeMap<>();
-  private final long sites;
+  private final NavigableMap<Integer, Node> nodes = new TreeMap<>();
+
+  /// How many nodes stand in each rack of each site.
+  private final NavigableMap<String, NavigableMap<Node.Place, Integer>> sites = new TreeMap<>();
+
   private final long racks;
 
-  SpreadPlanner(List<Node> known) {
+  /// Of each stripe that lacks nothing, where its fragments lie once those that move have arrived.
+  private final NavigableMap<Integer, List<Node>> stripes = new TreeMap<>();
+
+  SpreadPlanner(List<Node> known, List<PlacementGroup> groups) {
     known.stream().filter(NodeFill::known).forEach(node -> nodes.put(node.id(), node));
-    List<Node> up = List.copyOf(nodes.values());
-    this.sites = distinct(up, node -> node.place().site());
-    this.racks = distinct(up, Node::place);
+    for (Node node : nodes.values()) {
+      sites
+          .computeIfAbsent(
+              node.place().site(), any -> new TreeMap<>(Comparator.comparing(Node.Place::rack)))
+          .merge(node.place(), 1, Integer::sum);
+    }
+    this.racks = sites.values().stream().mapToLong(NavigableMap::size).sum();
+    for (List<PlacementGroup> stripe : Stripes.of(groups)) {
+      if (stripe.stream().allMatch(this::hasFragment)) {
+        List<Integer> writers = stripe.stream().map(group -> group.writers().getFirst()).toList();
+        stripes.put(stripe.getFirst().stripe(), known(writers));
+      }
+    }
+  }
+
+  private boolean hasFragment(PlacementGroup group) {
+    List<Integer> writers = group.writers();
+    return writers.size() == 1
+        && nodes.containsKey(writers.getFirst())
+        && group.complete().stream().anyMatch(nodes::containsKey);
+  }
+
+  private List<Node> known(List<Integer> ids) {
+    return ids.stream().flatMap(id -> Optional.ofNullable(nodes.get(id)).stream()).toList();
+  }
+
+  /// Those of the groups that could be spread further: first those of copies, then fragments, of
+  /// which the most crowded come first, so that few have to move.
+  public static List<PlacementGroup> crowdedOf(List<Node> nodes, List<PlacementGroup> groups) {
+    return new SpreadPlanner(nodes, groups).crowdedOf(groups);
+  }
+
+  List<PlacementGroup> crowdedOf(List<PlacementGroup> groups) {
+    return groups.stream()
+        .filter(this::crowded)
+        .sorted(Comparator.comparing(PlacementGroup::striped).thenComparingLong(it -> -rank(it)))
+        .toList();
+  }
+
+  private long rank(PlacementGroup group) {
+    return group.striped()
+        ? Spread.rank(together(group), known(group.full()).getFirst().place())
+        : 0;
+  }
+
+  /// Whether a whole group could be at more sites or in more racks, or its fragment at one that has
+  /// fewer of the stripe: it counts how many are lost together, not whether one is left.
+  boolean crowded(PlacementGroup group) {
+    List<Node> full = known(group.full());
+    if (!group.sites().anywhere()
+        || full.size() != group.copies()
+        || group.writers().size() != group.copies()) {
+      return false;
+    }
+    if (group.striped()) {
+      return stripes.containsKey(group.stripe()) && betterPlace(together(group), full.getFirst());
+    }
+    return distinct(full, node -> node.place().site()) < Math.min(group.copies(), sites.size())
+        || distinct(full, Node::place) < Math.min(group.copies(), racks);
   }
 
   private static long distinct(List<Node> of, Function<Node, Object> domain) {
     return of.stream().map(domain).distinct().count();
   }
 
-  /// Those of the groups that could be at more sites or in more racks.
-  public static List<PlacementGroup> crowdedOf(List<Node> nodes, List<PlacementGroup> groups) {
-    SpreadPlanner planner = new SpreadPlanner(nodes);
-    return groups.stream().filter(planner::crowded).toList();
+  /// Of a site with more racks than there are fragments, some are enough to find one that has none.
+  private boolean betterPlace(List<Node> stripe, Node member) {
+    return sites.values().stream()
+        .flatMap(site -> site.entrySet().stream().limit(stripe.size() + 1L))
+        .filter(rack -> rack.getValue() > Spread.inRack(stripe, rack.getKey()))
+        .anyMatch(rack -> Spread.widens(stripe, member, rack.getKey()));
   }
 
-  /// Whether a whole group could be at more sites or in more racks.
-  boolean crowded(PlacementGroup group) {
-    List<Node> full = full(group);
-    return group.sites().anywhere()
-        && !group.striped()
-        && full.size() == group.copies()
-        && group.writers().size() == group.copies()
-        && (distinct(full, node -> node.place().site()) < Math.min(group.copies(), sites)
-            || distinct(full, Node::place) < Math.min(group.copies(), racks));
-  }
-
-  private List<Node> full(PlacementGroup group) {
-    return group.full().stream()
-        .flatMap(id -> Optional.ofNullable(nodes.get(id)).stream())
-        .toList();
+  /// The nodes that have the chunks of a crowded group, as copies or as fragments.
+  List<Node> together(PlacementGroup group) {
+    return group.striped() ? stripes.getOrDefault(group.stripe(), List.of()) : known(group.full());
   }
 
   /// The full members in whose place a node would spread a group further, the most crowded first.
   List<Node> replaceable(PlacementGroup group, Node by) {
-    List<Node> before = full(group);
-    return before.stream()
-        .filter(member -> Spread.widens(before, replaced(before, member, by)))
+    List<Node> before = together(group);
+    return known(group.full()).stream()
+        .filter(member -> Spread.widens(before, member, by.place()))
         .sorted(
             Spread.order(before)
                 .reversed()
@@ -68,24 +122,25 @@ public final class SpreadPlanner {
         .toList();
   }
 
-  private static List<Node> replaced(List<Node> members, Node out, Node in) {
-    List<Node> after = new ArrayList<>(members);
-    after.set(after.indexOf(out), in);
-    return after;
-  }
-
   /// Members that were replaced while they were away take their place again where that spreads the
   /// group, before they delete what would have to be sent to their site once more.
   ///
   /// @param back nodes that were down a short while ago. Not any, or one that is too small would be
   ///   filled and given up for ever
-  /// @return the next memberships
+  /// @return the next memberships; one of each stripe, since it changes what is good for the next
   public static List<PlacementGroup> takeBack(
       List<Node> nodes, List<PlacementGroup> groups, IntPredicate back) {
-    SpreadPlanner planner = new SpreadPlanner(nodes);
+    SpreadPlanner planner = new SpreadPlanner(nodes, groups);
+    Stripes stripes = new Stripes(groups);
+    Set<Integer> changed = new TreeSet<>();
     return groups.stream()
         .filter(group -> group.members().size() > group.copies() && planner.crowded(group))
-        .flatMap(group -> planner.takeBack(group, back).stream())
+        .flatMap(
+            group ->
+                planner
+                    .takeBack(group, back.and(it -> !stripes.others(group).contains(it)))
+                    .stream())
+        .filter(group -> !group.striped() || changed.add(group.stripe()))
         .limit(RepairPlanner.CHANGES_MAX)
         .toList();
   }

@@ -46,6 +46,12 @@ public final class Stripes {
     return nodes.getOrDefault(group.stripe(), Collections.emptySortedMap());
   }
 
+  /// Whether another fragment of its stripe is on its way. Two moves that are each judged without
+  /// the other may together spread a stripe worse.
+  boolean othersMove(PlacementGroup group) {
+    return group.striped() && others(group).size() >= groups(group).size();
+  }
+
   /// Notes that a plan puts a node into a group.
   void join(PlacementGroup group, int node) {
     if (group.striped()) {

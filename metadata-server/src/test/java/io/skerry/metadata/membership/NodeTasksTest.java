@@ -87,6 +87,15 @@ class NodeTasksTest {
     assertEquals(List.of(3, 2), tasks.fetches(state, 1).getFirst().sources());
   }
 
+  @Test
+  void p6AFragmentThatANodeHasKeptIsReadBeforeItCounts() {
+    Overlay state = owing(100);
+    state.put(state.get(PlacementGroup.key(2)).orElseThrow().in(2));
+    state.delete(PlacementGroup.key(1));
+    assertTrue(tasks.fetches(state, 4).getFirst().replace());
+    assertFalse(tasks.fetches(owing(100), 4).getFirst().replace(), "of copies there are others");
+  }
+
   /// Node 4 fills for two groups and owes 1,000 chunks to each; the second has one full member.
   private static Overlay owing(int length) {
     Overlay state = new Overlay(new Scene().store());

@@ -159,6 +159,21 @@ class RepairReportTest {
   }
 
   @Test
+  void fragmentsThatCouldLieAtAnotherSiteAreNamed() {
+    state.put(new PlacementGroup(7, 1, List.of(1)).in(7));
+    state.put(new PlacementGroup(8, 1, List.of(2)).in(7));
+    assertEquals(List.of(), RepairReport.crowding(new RootRows(1, state)));
+
+    state.put(new PlacementGroup(8, 2, List.of(3)).in(7));
+
+    assertEquals(
+        List.of(
+            "1 stripes have more fragments at one site or in one rack than they need to, until"
+                + " balancing finds room for them: pg/7, pg/8"),
+        RepairReport.crowding(new RootRows(2, state)));
+  }
+
+  @Test
   void aPauseOfComparingIsAProblemAndOneOfTheScrubIsNot() {
     Duration hour = Duration.ofHours(1);
     PauseReport report = new PauseReport(Map.of(Job.COMPARE, hour, Job.SCRUB, hour));
