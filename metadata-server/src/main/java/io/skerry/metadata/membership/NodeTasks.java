@@ -240,9 +240,9 @@ public final class NodeTasks {
         : Optional.of(new Fragment(fragment, group, holders));
   }
 
-  /// Members that may hold a chunk: those that are up before the others, and those that surely have
-  /// it first; of these, those at the site of who owes it. Equal ones take turns from chunk to
-  /// chunk.
+  /// Members that may hold a chunk: those that are up before the others, and those at the site of
+  /// who owes it first, where asking in vain costs little; of these, those that surely have it.
+  /// Equal ones take turns from chunk to chunk.
   private static List<Integer> sources(StateReader state, Debt debt, PlacementGroup group) {
     List<Integer> deleting =
         state.get(Garbage.key(debt.chunk())).map(Garbage::nodes).orElse(List.of());
@@ -251,9 +251,9 @@ public final class NodeTasks {
         .filter(member -> state.get(Debt.key(member.node(), debt.pg(), debt.chunk())).isEmpty())
         .sorted(
             Comparator.<Member, Boolean>comparing(member -> !up(state, member.node()))
-                .thenComparing(member -> member.state() == State.FILLING)
                 .thenComparing(
                     member -> !site(state, member.node()).equals(site(state, debt.node())))
+                .thenComparing(member -> member.state() == State.FILLING)
                 .thenComparing(Member::state)
                 .thenComparingLong(member -> turn(debt, group, member)))
         .map(Member::node)

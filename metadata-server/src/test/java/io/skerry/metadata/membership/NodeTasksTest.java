@@ -88,6 +88,23 @@ class NodeTasksTest {
   }
 
   @Test
+  void aNewMemberFetchesFromAnotherAtItsSiteWhatThatHasAndWaitsForNothing() {
+    Overlay state = new Overlay(new Scene().store());
+    Member far = new Member(1, State.FULL, 1);
+    Member near = new Member(2, State.FILLING, 2);
+    state.put(new PlacementGroup(1, 2, 3, List.of(far, near, new Member(4, State.FILLING, 2))));
+    Chunk chunk = LoneChunks.of(1, 1, 100);
+    state.put(chunk);
+    state.put(new Debt(2, 1, chunk.id()));
+    state.put(new Debt(4, 1, chunk.id()));
+    assertEquals(List.of(1), tasks.fetches(state, 4).getFirst().sources());
+
+    state.delete(Debt.key(2, 1, chunk.id()));
+
+    assertEquals(List.of(2, 1), tasks.fetches(state, 4).getFirst().sources());
+  }
+
+  @Test
   void p6AFragmentThatANodeHasKeptIsReadBeforeItCounts() {
     Overlay state = owing(100);
     state.put(state.get(PlacementGroup.key(2)).orElseThrow().in(2));
