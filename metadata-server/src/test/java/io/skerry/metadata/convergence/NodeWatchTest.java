@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.ReconcileCopies;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.membership.NodeTasks;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
@@ -12,6 +14,8 @@ import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.Change;
@@ -202,6 +206,27 @@ class NodeWatchTest {
     }
     watch.heard(List.of(PG), answers, 2);
     return watch.judge(now, clock);
+  }
+
+  /// The node was replaced before the commit, so no sweep has seen these chunks for it.
+  @Test
+  void copiesOnANodeThatHasLeftBecomeGarbageThere() {
+    Member surplus = new Member(NODE, State.SURPLUS, 2);
+    PlacementGroup without = new PlacementGroup(PG, 3, List.of(2, 3, 4));
+    List<Member> members = Stream.concat(without.members().stream(), Stream.of(surplus)).toList();
+    state.put(new PlacementGroup(PG, 2, 3, members));
+    assertEquals(List.of(), findings());
+
+    state.put(without);
+    List<ChunkId> unknown = findings().getFirst().unknown();
+    var _ = new ReconcileCopies(0, NODE, PG, List.of(), unknown).decide(state);
+
+    assertEquals(10, new NodeTasks().deletes(state, NODE, Long.MAX_VALUE, any -> false).size());
+  }
+
+  /// What comes of three answers with all ten chunks.
+  private List<Finding> findings() {
+    return Stream.generate(() -> answerWithout(0)).limit(3).flatMap(List::stream).toList();
   }
 
   private List<Divergence> noted(Picture now) {
