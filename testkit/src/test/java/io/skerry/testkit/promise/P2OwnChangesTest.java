@@ -3,15 +3,18 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
+import io.skerry.client.Links;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// P2 for clients that are not asked back for their own changes (ADR 0087).
 @ExtendWith(SharedCluster.class)
@@ -113,6 +118,36 @@ class P2OwnChangesTest {
               assertFalse(found(one, path));
               return one.metadataCache().recalls() == recalls;
             });
+  }
+
+  /// As Hadoop and java.nio look at files.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void soIsWhatWasFollowedOrOpened(boolean opened) throws SkerryException {
+    String directory = "/demo/own-followed-" + opened;
+    one.files().makeDirectory(directory, 0755);
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              String path = directory + "/" + numbers.incrementAndGet();
+              create(one, path);
+              await().atMost(PATIENCE).until(() -> fromMemory(path, opened));
+              long recalls = one.metadataCache().recalls();
+              one.files().rename(path, path + "-moved", false);
+              assertThrows(SkerryException.class, () -> fromMemory(path, opened));
+              return one.metadataCache().recalls() == recalls;
+            });
+  }
+
+  private boolean fromMemory(String path, boolean opened) throws IOException {
+    long hits = one.metadataCache().hits();
+    if (opened) {
+      one.files().open(path).close();
+    } else {
+      one.files().stat(path, Links.FOLLOW);
+    }
+    return one.metadataCache().hits() > hits;
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
@@ -257,7 +258,8 @@ final class AnswerCache {
   synchronized Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
     Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease);
     FileRef file = path.reference();
-    Optional<Long> there = inode(file);
+    List<Message> about = Questions.about(file);
+    Optional<Long> there = inode(about);
     if (kind == OwnChange.Kind.ADDING && there.isPresent()) {
       return foreseen.build(); // it will be refused
     }
@@ -270,12 +272,12 @@ final class AnswerCache {
     Set<Long> touched = new HashSet<>();
     there.ifPresent(touched::add);
     if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
-      inode(path.parent().reference()).ifPresent(touched::add);
+      inode(Questions.about(path.parent().reference())).ifPresent(touched::add);
     }
     Set<Message> gone = new HashSet<>();
     touched.forEach(inode -> gone.addAll(marks.questions(inode)));
     // The mark of its name is among these. What else is forgotten goes with the renewals.
-    for (Message question : List.of(Questions.stat(file), file)) {
+    for (Message question : about) {
       Optional.ofNullable(answers.get(question)).ifPresent(kept -> touched.addAll(kept.inodes()));
       gone.add(question);
     }
@@ -283,11 +285,12 @@ final class AnswerCache {
     return foreseen.addAllReturned(told(marks.takeForgotten(touched))).build();
   }
 
-  private Optional<Long> inode(FileRef file) {
-    Kept kept = answers.getOrDefault(Questions.stat(file), answers.get(file));
-    return kept != null && kept.answer() instanceof StatReply known && !known.getAbsent()
-        ? Optional.of(known.getAttributes().getInode())
-        : Optional.empty();
+  private Optional<Long> inode(List<Message> questions) {
+    return questions.stream()
+        .map(answers::get)
+        .filter(Objects::nonNull)
+        .flatMap(kept -> Questions.inode(kept.answer()).stream())
+        .findFirst();
   }
 
   /// The service has decided about a change that was foreseen.
