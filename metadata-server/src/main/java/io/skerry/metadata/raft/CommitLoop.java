@@ -221,7 +221,7 @@ final class CommitLoop implements AutoCloseable {
       giveUp(draft, "this server is stopping");
       throw e;
     }
-    gathering.proposed(draft.requests());
+    gathering.proposed(draft.requests(), System.nanoTime());
   }
 
   /// Waits until the log has decided about an entry, and executes what comes meanwhile. Callers

@@ -18,7 +18,8 @@ final class Gathering {
 
   private int present;
   private int expected;
-  private long untilNanos;
+  private long appliedNanos;
+  private long flightNanos;
   private boolean waited;
   private int rest;
   private int resting;
@@ -31,23 +32,28 @@ final class Gathering {
   void applied(int answered, int waiting, long flightNanos, long nowNanos) {
     present = waiting;
     expected = Math.min(COMMANDS_MAX, waiting + answered);
-    untilNanos = nowNanos + Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos);
+    appliedNanos = nowNanos;
+    this.flightNanos = Math.max(1, flightNanos);
   }
 
   /// Nanoseconds that a batch with so many requests should still wait for the next one; 0 if it
   /// should go.
   long patienceNanos(int requests, long nowNanos) {
-    if (requests >= expected || resting > 0 || untilNanos - nowNanos <= 0) {
+    long left = Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos) - (nowNanos - appliedNanos);
+    if (requests >= expected || resting > 0 || left <= 0) {
       return 0;
     }
     waited = true;
-    return untilNanos - nowNanos;
+    return left;
   }
 
-  /// The batch goes with so many requests. Waiting has paid if more than half have come back.
-  void proposed(int requests) {
+  /// The batch goes with so many requests. Waiting has paid if more than half have come back, not
+  /// counting others who come all the time, as they did while the last entry was on its way.
+  void proposed(int requests, long nowNanos) {
     if (waited) {
-      boolean paid = 2 * (requests - present) > expected - present;
+      int awaited = expected - present;
+      double others = (double) Math.min(present, awaited) * (nowNanos - appliedNanos) / flightNanos;
+      boolean paid = 2 * (requests - present - others) > awaited;
       resting = paid ? 0 : rest;
       rest = paid ? rest / 2 : Math.min(REST_MAX, 2 * rest + 1);
     } else if (resting > 0) {

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
@@ -18,7 +19,6 @@ import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +129,7 @@ public final class SalvagedReplica implements AutoCloseable {
       while (index < log.getLastLogIndex()) {
         take(log.getEntry(index + 1));
       }
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | LogEntryCorruptedException e) {
       damage = Optional.of(source + ": " + e.getMessage());
       index = Math.max(index, state.appliedIndex());
     } finally {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A batch waits for those who were just answered, not for long, and seldom in vain.
 final class GatheringTest {
@@ -44,13 +46,33 @@ final class GatheringTest {
     assertTrue(waits(8) >= ROUNDS - Gathering.REST_MAX);
   }
 
+  /// Requests of many clients at a steady rate, of which none depends on an answer.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5, 20})
+  void thoseWhoComeAnywayAreSeldomWaitedFor(int inFlight) {
+    long apart = FLIGHT / inFlight;
+    int answered = inFlight;
+    int waits = 0;
+    for (int round = 0; round < ROUNDS; round++) {
+      gathering.applied(answered, inFlight, FLIGHT, 0);
+      int more = 0;
+      while (gathering.patienceNanos(inFlight + more, more * apart) > 0) {
+        more++;
+      }
+      answered = inFlight + more;
+      gathering.proposed(answered, more * apart);
+      waits += more > 0 ? 1 : 0;
+    }
+    assertTrue(waits < ROUNDS / 40, waits + " have waited");
+  }
+
   /// How many batches wait if so many of eight callers come back in time.
   private int waits(int back) {
     int waits = 0;
     for (int round = 0; round < ROUNDS; round++) {
       gathering.applied(8, 1, FLIGHT, 0);
       boolean waiting = gathering.patienceNanos(1, 0) > 0;
-      gathering.proposed(waiting ? 1 + back : 1);
+      gathering.proposed(waiting ? 1 + back : 1, waiting ? FLIGHT : 0);
       waits += waiting ? 1 : 0;
     }
     return waits;

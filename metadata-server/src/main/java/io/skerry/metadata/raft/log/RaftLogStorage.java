@@ -7,11 +7,11 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class RaftLogStorage implements LogStorage {
         noteMembers(index, wanted.getConfigurationManager());
       }
       return true;
-    } catch (IOException | UncheckedIOException | IllegalStateException e) {
+    } catch (IOException | LogEntryCorruptedException | IllegalStateException e) {
       LOG.error("the Raft log cannot be opened: {}", e.getMessage());
       return false;
     }
@@ -108,7 +108,7 @@ public final class RaftLogStorage implements LogStorage {
     } catch (IOException e) {
       // Answered with none, the library would take it for an entry of another term and drop it.
       String what = "entry " + index + " of the Raft log in " + directory + " cannot be read";
-      UncheckedIOException failure = new UncheckedIOException(what + ": " + e.getMessage(), e);
+      RuntimeException failure = new LogEntryCorruptedException(what + ": " + e.getMessage(), e);
       damaged.accept(failure);
       throw failure;
     }
