@@ -87,6 +87,11 @@ final class GroupStateMachine extends StateMachineAdapter {
       entries.next();
     }
     events.applied(index, bytes);
+    try {
+      store.makeRoom();
+    } catch (Throwable e) {
+      events.fatal(e);
+    }
   }
 
   private void apply(long index, ByteBuffer data) {

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
@@ -24,9 +23,10 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rows of one group on disk. Every commit writes the changes of one log entry and its index in
-/// one batch; RocksDB's own log is off, since the Raft log brings back what a crash took. One
-/// thread commits, writes checkpoints and loads them; views may be taken from any thread.
+/// The rows of one group. A commit shows the changes of one log entry at once; RocksDB gets those
+/// of many entries and the index of the last in one batch (ADR 0109). Its own log is off, since the
+/// Raft log brings back what a crash took. One thread commits, writes checkpoints and loads them;
+/// views may be taken from any thread.
 public final class MetadataStore implements AutoCloseable {
   static final String IDENTITY = "identity";
   static final String POINTER = "CURRENT_STATE";
@@ -39,17 +39,16 @@ public final class MetadataStore implements AutoCloseable {
   private final Path directory;
   private final GroupIdentity identity;
   private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-  private final Object sighting = new Object();
-  private volatile Database current;
-  private volatile @Nullable Sight latest;
-  private volatile long appliedIndex;
-  private boolean closed;
 
-  private MetadataStore(Path directory, GroupIdentity identity, Database current, long index) {
+  /// Replaced under the lock of the store, which views do not take.
+  private volatile Sight current;
+
+  private volatile boolean closed;
+
+  private MetadataStore(Path directory, GroupIdentity identity, Database database, long index) {
     this.directory = directory;
     this.identity = identity;
-    this.current = current;
-    this.appliedIndex = index;
+    this.current = new Sight(database, index);
   }
 
   /// Opens the state in this directory, or begins a new one if the directory is empty or missing.
@@ -77,108 +76,115 @@ public final class MetadataStore implements AutoCloseable {
   /// Index of the last entry that is in the store; survives a crash together with its rows or not
   /// at all.
   public long appliedIndex() {
-    return appliedIndex;
+    return current.index();
   }
 
-  /// Writes the changes of the entry with this index. An entry that is there already is skipped.
+  /// Takes the changes of the entry with this index. An entry that is there already is skipped.
   ///
   /// @throws StoreFailedException if the database refuses
-  public void commit(long index, List<EncodedChange> changes) {
-    if (index <= appliedIndex) {
+  public synchronized void commit(long index, List<EncodedChange> changes) {
+    requireOpen();
+    if (index <= appliedIndex()) {
       return;
     }
-    RowCache cache = current.rows();
-    cache.begin(index);
-    try (WriteBatch batch = new WriteBatch()) {
-      for (EncodedChange change : changes) {
-        RowKey<?> row = new RowKey<>(change.table(), change.key());
-        byte[] key = StoreView.Keys.of(change.table(), change.key());
-        if (change.delete()) {
-          cache.remove(row);
-          if (change.range()) {
-            batch.deleteRange(key, StoreView.Keys.of(change.table(), change.body()));
-          } else {
-            batch.delete(key);
-          }
-        } else {
-          byte[] value = RowCodec.stored(index, change.body());
-          cache.put(row, value);
-          if (change.table() == Table.OUTCOME) {
-            current.outcomes().raise(change.key());
-          }
-          batch.put(key, value);
-        }
+    List<EncodedChange> ranges = changes.stream().filter(EncodedChange::range).toList();
+    if (!ranges.isEmpty() || current.recent().full()) {
+      write();
+    }
+    Sight sight = current;
+    sight.database().rows().begin(index);
+    for (EncodedChange change : changes) {
+      take(sight, index, change);
+    }
+    if (ranges.isEmpty()) {
+      sight.show(index);
+    } else {
+      write(index, ranges); // only the database knows what lies in them
+    }
+  }
+
+  private static void take(Sight sight, long index, EncodedChange change) {
+    Database database = sight.database();
+    RowKey<?> row = new RowKey<>(change.table(), change.key());
+    byte[] key = StoreView.Keys.of(change.table(), change.key());
+    if (change.delete()) {
+      database.rows().remove(row);
+      if (!change.range()) {
+        sight.recent().add(index, key, null, /* unstored= */ false);
       }
+    } else {
+      byte[] value = RowCodec.stored(index, change.body());
+      database.rows().put(row, value);
+      boolean unstored = change.table() == Table.OUTCOME && database.outcomes().raise(change.key());
+      sight.recent().add(index, key, value, unstored);
+    }
+  }
+
+  /// Does now, while nobody waits for it, what the next commit would have to do first.
+  ///
+  /// @throws StoreFailedException if the database refuses
+  public synchronized void makeRoom() {
+    if (current.recent().full()) {
+      write();
+    }
+  }
+
+  /// Gives the database what it lacks.
+  private synchronized void write() {
+    if (!closed && current.ahead()) {
+      write(appliedIndex(), List.of());
+    }
+  }
+
+  /// @param ranges deleted before all recent rows
+  private void write(long index, List<EncodedChange> ranges) {
+    Database database = current.database();
+    try (WriteBatch batch = new WriteBatch()) {
       batch.put(Database.INDEX_KEY, ByteBuffer.allocate(Long.BYTES).putLong(index).array());
-      current.rocks().write(writeOptions, batch);
-      cache.end(index);
+      for (EncodedChange range : ranges) {
+        batch.deleteRange(
+            StoreView.Keys.of(range.table(), range.key()),
+            StoreView.Keys.of(range.table(), range.body()));
+      }
+      current.recent().addTo(batch, index);
+      database.rocks().write(writeOptions, batch);
     } catch (RocksDBException e) {
       throw new StoreFailedException(
           "entry " + index + " cannot be written to " + directory + ": " + e.getMessage(), e);
     }
-    appliedIndex = index;
-    forget(); // where nobody reads, an old snapshot would keep everything that is overwritten
+    database.retain(); // the present sight keeps it open
+    replace(new Sight(database, index));
+  }
+
+  private void replace(Sight next) {
+    Sight last = current;
+    current = next;
+    last.release();
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the store in " + directory + " is closed");
+    }
   }
 
   /// The rows as of the last commit. The caller closes the view.
   public StoreView view() {
-    Sight known = latest;
-    if (known != null && newest(known) && known.retain()) {
-      return new StoreView(known);
-    }
-    synchronized (sighting) {
-      Sight other = latest;
-      if (other != null && newest(other) && other.retain()) {
-        return new StoreView(other);
-      }
-      Sight fresh = sight();
-      fresh.retain();
-      latest = fresh;
-      if (other != null) {
-        other.release();
-      }
-      return new StoreView(fresh);
-    }
-  }
-
-  private boolean newest(Sight sight) {
-    return sight.database() == current && sight.index() >= appliedIndex;
-  }
-
-  private Sight sight() {
     while (true) {
-      Database database = current;
-      if (database.retain()) {
-        try {
-          return new Sight(database);
-        } catch (RocksDBException e) {
-          throw new StoreFailedException(
-              "state in " + directory + " cannot be read: " + e.getMessage(), e);
-        }
-      }
-      if (database == current) {
-        throw new IllegalStateException("the store in " + directory + " is closed");
-      }
-    }
-  }
-
-  /// Lets go of the shared snapshot; the next view makes another one.
-  private void forget() {
-    if (latest == null) {
-      return;
-    }
-    synchronized (sighting) {
-      Sight last = latest;
-      latest = null;
-      if (last != null) {
-        last.release();
+      Sight sight = current;
+      requireOpen();
+      if (sight.retain()) {
+        return new StoreView(sight);
       }
     }
   }
 
   /// Writes all rows to the disk that are in memory only, and in the Raft log.
+  ///
+  /// @throws StoreFailedException if the database refuses them
   public void flush() throws IOException {
-    Database database = current;
+    write();
+    Database database = current.database();
     if (!database.retain()) {
       return; // another one has taken its place, whose rows are on the disk
     }
@@ -198,7 +204,7 @@ public final class MetadataStore implements AutoCloseable {
   /// @return where the next call goes on; nothing when the end was reached
   /// @throws StoreFailedException if something is damaged
   public Optional<byte[]> verify(byte[] after, long bytes) {
-    Database database = current;
+    Database database = current.database();
     if (!database.retain()) {
       return Optional.empty(); // another one has taken its place, which was just written
     }
@@ -223,10 +229,11 @@ public final class MetadataStore implements AutoCloseable {
   ///
   /// @return the files, relative to the directory
   public List<String> checkpoint(Path target) throws IOException {
-    Database database = current;
+    write();
+    Database database = current.database();
     Path rows = target.resolve(ROWS);
     Files.createDirectories(target);
-    long index = appliedIndex;
+    long index = appliedIndex();
     try (FlushOptions flush = new FlushOptions().setWaitForFlush(true);
         Checkpoint checkpoint = Checkpoint.create(database.rocks())) {
       database.rocks().flush(flush);
@@ -253,15 +260,16 @@ public final class MetadataStore implements AutoCloseable {
   ///
   /// @return whether the rows were replaced
   /// @throws StoreRefusedException if the checkpoint belongs to something else
-  public boolean load(Path checkpoint) throws IOException {
+  public synchronized boolean load(Path checkpoint) throws IOException {
+    requireOpen();
     GroupIdentity theirs = StateDirectory.readIdentity(checkpoint.resolve(IDENTITY));
     if (!theirs.equals(identity)) {
       throw new StoreRefusedException(
           "checkpoint in " + checkpoint + " is of " + theirs + ", this is " + identity);
     }
     long index = indexOf(checkpoint);
-    if (index <= appliedIndex) {
-      LOG.info("checkpoint at index {} is not newer than the state at {}", index, appliedIndex);
+    if (index <= appliedIndex()) {
+      LOG.info("checkpoint at index {} is not newer than the state at {}", index, appliedIndex());
       return false;
     }
     Database loaded;
@@ -279,12 +287,8 @@ public final class MetadataStore implements AutoCloseable {
           "checkpoint in " + checkpoint + " says index " + index + " and has " + found);
     }
     StateDirectory.point(directory, loaded.directory());
-    Database old = current;
-    current = loaded;
-    appliedIndex = index;
-    forget();
-    old.deleteWhenClosed();
-    old.release();
+    current.database().deleteWhenClosed();
+    replace(new Sight(loaded, index));
     LOG.info("state at index {} loaded from a checkpoint", index);
     return true;
   }
@@ -292,12 +296,17 @@ public final class MetadataStore implements AutoCloseable {
   /// Lets go of the database; it closes when the last view does.
   @Override
   public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      current.release();
-      forget();
-      writeOptions.close();
+    if (closed) {
+      return;
     }
+    try {
+      write();
+    } catch (StoreFailedException e) {
+      LOG.warn("the last entries come from the Raft log at the next start", e);
+    }
+    closed = true;
+    current.release();
+    writeOptions.close();
   }
 
   private static long indexOf(Path checkpoint) throws IOException {

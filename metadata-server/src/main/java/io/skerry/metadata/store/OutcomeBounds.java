@@ -47,10 +47,14 @@ final class OutcomeBounds {
   }
 
   /// To be called before an outcome is written.
-  void raise(byte[] key) {
+  ///
+  /// @return whether it is certainly the first with this key
+  boolean raise(byte[] key) {
+    boolean first = excludes(key);
     if (key.length == KEY_BYTES) {
       highest.accumulateAndGet(place(key), number(key), Math::max);
     }
+    return first;
   }
 
   /// Whether no view has an outcome with this key.

@@ -47,9 +47,6 @@ final class RowCache {
   /// Index of the entry whose rows were changed here last.
   private volatile long changing;
 
-  /// Index of the last entry that is in the database, if one was written since that was opened.
-  private volatile long changed;
-
   private record Place(RowCache owner, RowKey<?> key) {
     // Caches are told apart by identity.
     @Override
@@ -122,18 +119,6 @@ final class RowCache {
   /// Rows are about to change with the entry of this index; each is then changed here.
   void begin(long index) {
     changing = index;
-  }
-
-  /// All rows of the entry with this index are in the database.
-  void end(long index) {
-    changed = index;
-  }
-
-  /// Index of the last entry that is in the database; 0 if one is just being written, or it is not
-  /// known here.
-  long settled() {
-    long last = changed;
-    return changing == last ? last : 0;
   }
 
   void remove(RowKey<?> key) {

@@ -1,42 +1,29 @@
 package io.skerry.metadata.store;
 
-import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/// One RocksDB snapshot, shared by all views that are taken between two commits: whoever lets go of
-/// it last releases it. Making one costs as much as several reads.
+/// One RocksDB snapshot and what entries have changed since, shared by all views that are taken
+/// until the database is written again: whoever lets go of it last releases it.
 final class Sight {
   private final Database database;
   private final Snapshot snapshot;
   private final ReadOptions options;
-  private final long index;
+  private final RecentRows recent = new RecentRows();
+  private final long storedIndex;
   private final AtomicInteger references = new AtomicInteger(1);
+  private volatile long index;
 
-  /// @param database a reference is held already and released with this sight
-  Sight(Database database) throws RocksDBException {
+  /// @param database that nobody writes meanwhile; a reference is held already and released with
+  ///   this sight
+  /// @param storedIndex of the last entry in it
+  Sight(Database database, long storedIndex) {
     this.database = database;
-    long settled = database.rows().settled();
     this.snapshot = database.rocks().getSnapshot();
     this.options = new ReadOptions().setSnapshot(snapshot);
-    boolean read = false;
-    try {
-      // Nothing was written meanwhile: it shows just that entry.
-      boolean known = settled != 0 && database.rows().settled() == settled;
-      this.index = known ? settled : storedIndex();
-      read = true;
-    } finally {
-      if (!read) {
-        release();
-      }
-    }
-  }
-
-  private long storedIndex() throws RocksDBException {
-    byte[] value = database.rocks().get(options, Database.INDEX_KEY);
-    return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+    this.storedIndex = storedIndex;
+    this.index = storedIndex;
   }
 
   Database database() {
@@ -49,6 +36,20 @@ final class Sight {
 
   ReadOptions options() {
     return options;
+  }
+
+  RecentRows recent() {
+    return recent;
+  }
+
+  /// All changes of the entry with this index are among the recent rows.
+  void show(long entry) {
+    index = entry;
+  }
+
+  /// Whether it shows entries that the database does not have.
+  boolean ahead() {
+    return index > storedIndex;
   }
 
   /// Raft index of the last entry that it shows.

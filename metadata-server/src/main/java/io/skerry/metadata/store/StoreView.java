@@ -11,28 +11,31 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/// The rows at one moment: one RocksDB snapshot, perhaps shared with other views. Used by one
+/// The rows at one moment: a RocksDB snapshot and the changes since, up to one entry. Used by one
 /// thread at a time and closed soon, since what it sees cannot be compacted away.
 public final class StoreView implements StateReader, AutoCloseable {
   private final Sight sight;
   private final Database database;
+  private final long index;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// @param sight a reference is held already and released on close
   StoreView(Sight sight) {
     this.sight = sight;
     this.database = sight.database();
+    this.index = sight.index();
   }
 
   /// Raft index of the last entry that this view shows.
   public long index() {
-    return sight.index();
+    return index;
   }
 
   @Override
@@ -53,8 +56,10 @@ public final class StoreView implements StateReader, AutoCloseable {
   }
 
   private byte @Nullable [] value(RowKey<?> key) {
+    byte[] whole = Keys.of(key.table(), key.bytes());
+    RecentRows.Version changed = sight.recent().get(whole, index);
     try {
-      return database.rocks().get(sight.options(), Keys.of(key.table(), key.bytes()));
+      return changed == null ? database.rocks().get(sight.options(), whole) : changed.value();
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -77,7 +82,8 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
     List<Optional<R>> rows = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      rows.add(decoded(keys.get(i), values.get(i)));
+      RecentRows.Version changed = sight.recent().get(asked.get(i), index);
+      rows.add(decoded(keys.get(i), changed == null ? values.get(i) : changed.value()));
     }
     return rows;
   }
@@ -102,12 +108,11 @@ public final class StoreView implements StateReader, AutoCloseable {
             new ReadOptions().setSnapshot(sight.snapshot()).setIterateUpperBound(end);
         RocksIterator iterator = database.rocks().newIterator(bounded)) {
       iterator.seek(from);
-      while (rows.size() < limit && iterator.isValid()) {
-        rows.add((R) RowCodec.decodeStored(range.table(), iterator.value()));
-        if (rows.size() < limit) {
-          iterator.next(); // walks over everything that was deleted behind the row
-        }
-      }
+      merge(
+          iterator,
+          sight.recent().between(from, behind, index),
+          limit,
+          value -> rows.add((R) RowCodec.decodeStored(range.table(), value)));
       iterator.status();
       if (range.table() == Table.DENTRY && range.prefix().length > 0) {
         database.tombstones().scanned(from, behind, rows.size(), began);
@@ -116,6 +121,34 @@ public final class StoreView implements StateReader, AutoCloseable {
       throw failed(e);
     }
     return rows;
+  }
+
+  /// Gives so many values in the order of their keys; a change hides what is stored.
+  private static void merge(
+      RocksIterator stored, RecentRows.Changes changes, int limit, Consumer<byte[]> values) {
+    RecentRows.Version changed = changes.next();
+    int wanted = limit;
+    while (wanted > 0 && (changed != null || stored.isValid())) {
+      int order = changed == null ? 1 : order(changed.key(), stored);
+      byte[] value;
+      if (changed == null || order > 0) {
+        value = stored.value();
+      } else {
+        value = changed.value();
+        changed = changes.next();
+      }
+      if (value != null) {
+        values.accept(value);
+        wanted--;
+      }
+      if (order >= 0 && wanted > 0) {
+        stored.next(); // walks over everything that was deleted behind the row
+      }
+    }
+  }
+
+  private static int order(byte[] key, RocksIterator stored) {
+    return stored.isValid() ? Arrays.compareUnsigned(key, stored.key()) : -1;
   }
 
   @Override

@@ -129,7 +129,7 @@ final class MetadataStoreTest {
 
   /// Near each other they are walked over, far from each other looked up one by one.
   @Test
-  void manyRowsAreFoundWhereverTheyLie() {
+  void manyRowsAreFoundWhereverTheyLie() throws IOException {
     try (MetadataStore store = open("a")) {
       for (int gap : new int[] {1, 3, 1_000}) {
         List<EncodedChange> rows = new ArrayList<>();
@@ -147,6 +147,7 @@ final class MetadataStoreTest {
           }
         }
         store.commit(store.appliedIndex() + 1, rows);
+        store.flush();
         try (StoreView view = store.view()) {
           assertEquals(expected, view.getAll(keys), "gap " + gap);
         }

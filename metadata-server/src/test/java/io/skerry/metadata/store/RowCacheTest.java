@@ -117,17 +117,6 @@ final class RowCacheTest {
     assertEquals(UNKNOWN, known(cache, 3, 7));
   }
 
-  @Test
-  void theLastEntryIsKnownOnceItIsWrittenAndUntilTheNextOneBegins() {
-    assertEquals(0, cache.settled());
-    cache.begin(5);
-    assertEquals(0, cache.settled());
-    cache.end(5);
-    assertEquals(5, cache.settled());
-    cache.begin(6);
-    assertEquals(0, cache.settled());
-  }
-
   /// A reader looks for the very row that the next entry makes.
   @Test
   void aRowThatIsPutInWhileItChangesDoesNotStayOld() throws Exception {

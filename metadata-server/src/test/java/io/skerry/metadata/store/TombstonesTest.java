@@ -42,7 +42,7 @@ final class TombstonesTest {
           .until(
               () -> {
                 assertTrue(database.retain());
-                try (StoreView view = new StoreView(new Sight(database))) {
+                try (StoreView view = new StoreView(new Sight(database, 0))) {
                   assertEquals(List.of(), view.scan(names, 10));
                 }
                 return database.tombstones().walk(from, end, 0).marks() == 0;
