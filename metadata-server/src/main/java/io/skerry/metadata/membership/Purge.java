@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,7 +31,13 @@ final class Purge {
   private static final int ROWS_BESIDE = 100;
 
   /// Then there is so much time between two steps for each that a step takes.
-  private static final int PAUSE = 2;
+  private static final int PAUSE = 9;
+
+  /// The same once it has been behind for so long: who removes trees all the time must not outrun
+  /// it.
+  private static final int PAUSE_BEHIND = 2;
+
+  private static final long BEHIND_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// Of one run, so that other duties get their turn however slow the steps are.
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -57,6 +64,7 @@ final class Purge {
     while (System.nanoTime() - started < RUN_NANOS) {
       Optional<PurgeStep.Start> start = next();
       if (start.isEmpty()) {
+        company.done();
         return;
       }
       int rows = company.present() ? ROWS_BESIDE : ROWS;
@@ -64,9 +72,7 @@ final class Purge {
       ServiceCommands.submit(replica, new PurgeStep(nowNanos(), rows, start.get()));
       long taken = System.nanoTime() - began;
       company.step(calls());
-      if (company.present()) {
-        TimeUnit.NANOSECONDS.sleep(PAUSE * taken);
-      }
+      TimeUnit.NANOSECONDS.sleep(company.pauseNanos(taken, began + taken));
     }
   }
 
@@ -99,6 +105,7 @@ final class Purge {
     private long first;
     private int steps;
     private boolean present;
+    private OptionalLong busySinceNanos = OptionalLong.empty();
 
     /// @param calls commands and reads that the group has answered so far
     void begin(long calls) {
@@ -114,6 +121,19 @@ final class Purge {
 
     boolean present() {
       return present;
+    }
+
+    /// How long to leave to others after a step that has taken so long.
+    long pauseNanos(long takenNanos, long nowNanos) {
+      long since = busySinceNanos.orElse(nowNanos);
+      busySinceNanos = OptionalLong.of(since);
+      long factor = nowNanos - since < BEHIND_NANOS ? PAUSE : PAUSE_BEHIND;
+      return present ? Math.min(RUN_NANOS, factor * takenNanos) : 0;
+    }
+
+    /// Nothing is left to purge.
+    void done() {
+      busySinceNanos = OptionalLong.empty();
     }
   }
 

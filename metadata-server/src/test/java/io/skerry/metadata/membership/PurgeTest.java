@@ -149,6 +149,18 @@ class PurgeTest {
   }
 
   @Test
+  void othersGetLessOfTheTimeWhileThePurgeStaysBehind() {
+    long minute = TimeUnit.MINUTES.toNanos(1);
+    Purge.Company company = new Purge.Company();
+    assertEquals(0, company.pauseNanos(100, 0));
+    company.step(40);
+    assertEquals(900, company.pauseNanos(100, minute - 1));
+    assertEquals(200, company.pauseNanos(100, minute));
+    company.done();
+    assertEquals(900, company.pauseNanos(100, 2 * minute));
+  }
+
+  @Test
   void whatIsOpenIsPassedOverAndFoundLater() {
     scene.directory(ALICE, "a", 0755);
     scene.file(ALICE, "a/f", 0644);
