@@ -1,6 +1,8 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
+import io.skerry.client.metadata.KeptAnswers.Kept;
+import io.skerry.client.metadata.KeptAnswers.Term;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.Foreseen;
@@ -13,63 +15,47 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /// Answers about one namespace that may be given from memory: those whose inodes are delegated,
-/// while the lease lasts; and, if the application asks for that, any that is not too old. Bounded;
-/// what was not used for longest goes first.
+/// while the lease lasts; and, if the application asks for that, any that is not too old. Finding
+/// one takes no lock: it was right while it was there, and what is asked back is gone before the
+/// service hears of that.
 final class AnswerCache {
-  /// What an answer costs beside its message, and each inode that it hangs on.
-  private static final long ANSWER_BYTES = 400;
-
-  private static final long INODE_BYTES = 150;
-
-  /// A message takes more memory than it has bytes on the wire.
-  private static final long BYTES_PER_WIRE_BYTE = 3;
-
-  /// One answer never takes more than this part of the memory.
-  private static final long SHARE_MAX = 8;
-
   private static final StatReply ABSENT = StatReply.newBuilder().setAbsent(true).build();
 
-  private final long bytesMax;
   private final long stalenessNanos;
   private final LongSupplier nanoClock;
-  private final LinkedHashMap<Message, Kept> answers = new LinkedHashMap<>(16, 0.75f, true);
-  private final Marks marks = new Marks();
+  private final KeptAnswers answers;
   private final OwnNames own = new OwnNames();
   private final Set<Question> open = Collections.newSetFromMap(new IdentityHashMap<>());
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder recalls = new LongAdder();
-  private long bytes;
-  private long lease;
-  private long usableUntilNanos;
+  private volatile Lease lease = Lease.NONE;
 
   /// Until then somebody else may give an answer again.
   private long lentUntilNanos;
 
   /// @param staleness how old an answer may be that is not delegated; zero: none is given
   AnswerCache(long bytesMax, Duration staleness, LongSupplier nanoClock) {
-    this.bytesMax = bytesMax;
+    this.answers = new KeptAnswers(bytesMax);
     this.stalenessNanos = staleness.toNanos();
     this.nanoClock = nanoClock;
     this.lentUntilNanos = nanoClock.getAsLong();
   }
 
-  /// An answer and what it hangs on; on nothing if it is not delegated.
-  private record Kept(
-      Message answer, List<Long> inodes, long bytes, long askedNanos, long freshUntilNanos) {
-    boolean delegated() {
-      return !inodes.isEmpty();
+  /// @param untilNanos when the memory must no longer be used
+  private record Lease(long number, long untilNanos) {
+    static final Lease NONE = new Lease(0, 0);
+
+    boolean covers(Kept kept, long now) {
+      return number != 0 && kept.term().lease() == number && untilNanos - now > 0;
     }
   }
 
@@ -97,7 +83,7 @@ final class AnswerCache {
   /// The answer, if there is one that is certainly right at this moment, or not too old.
   ///
   /// @param place another question whose answer would do
-  synchronized Optional<Message> find(Message question, Optional<Message> place) {
+  Optional<Message> find(Message question, Optional<Message> place) {
     Optional<Message> found = find(question).or(() -> place.flatMap(this::find));
     if (found.isEmpty() && question instanceof StatRequest stat && missing(stat.getFile())) {
       found = Optional.of(ABSENT);
@@ -107,41 +93,36 @@ final class AnswerCache {
   }
 
   private Optional<Message> find(Message question) {
+    return answers.get(question).filter(this::usable).map(Kept::answer);
+  }
+
+  private boolean usable(Kept kept) {
     long now = nanoClock.getAsLong();
-    Kept kept = answers.get(question);
-    if (kept != null && kept.freshUntilNanos() - now <= 0) {
-      remove(question);
-      kept = null;
+    if (kept.term().freshUntilNanos() - now <= 0) {
+      synchronized (this) {
+        answers.remove(kept);
+      }
+      return false;
     }
-    if (kept != null && !(kept.delegated() && usable(now)) && !young(kept, now)) {
-      kept = null;
-    }
-    return Optional.ofNullable(kept).map(Kept::answer);
+    return lease.covers(kept, now) || now - kept.term().askedNanos() < stalenessNanos;
   }
 
   /// How long this answer is certainly right, unless it is asked back before.
   synchronized long keptUntilNanos(Message question, Message answer) {
     long now = nanoClock.getAsLong();
-    Kept kept = answers.get(question);
-    if (kept == null || !kept.answer().equals(answer) || !kept.delegated() || !usable(now)) {
+    Optional<Kept> kept =
+        answers.get(question).filter(it -> it.answer().equals(answer) && lease.covers(it, now));
+    if (kept.isEmpty()) {
       return now;
     }
-    lentUntilNanos = usableUntilNanos;
-    return now + Math.min(kept.freshUntilNanos() - now, usableUntilNanos - now);
-  }
-
-  private boolean young(Kept kept, long now) {
-    return now - kept.askedNanos() < stalenessNanos;
-  }
-
-  private boolean usable(long now) {
-    return lease != 0 && usableUntilNanos - now > 0;
+    lentUntilNanos = lease.untilNanos();
+    return now + Math.min(kept.get().term().freshUntilNanos() - now, lentUntilNanos - now);
   }
 
   /// Before a question is sent; {@link #answered} or {@link #failed} must follow.
   synchronized Question ask(Message message) {
-    Question question = new Question(message, lease, nanoClock.getAsLong());
-    if (lease != 0 || stalenessNanos != 0) {
+    Question question = new Question(message, lease.number(), nanoClock.getAsLong());
+    if (lease.number() != 0 || stalenessNanos != 0) {
       open.add(question);
     }
     return question;
@@ -166,20 +147,18 @@ final class AnswerCache {
     if (on.isEmpty() && (stalenessNanos == 0 || question.changedMeanwhile)) {
       return;
     }
-    Term term =
-        new Term(granted.getNumber(), question.askedNanos, question.askedNanos + life.toNanos());
-    keep(question.message, answer, on, term);
-    if (!on.isEmpty()) {
+    Term term = term(question, granted, life);
+    answers.put(question.message, answer, on, term);
+    if (!on.isEmpty() && !parts.isEmpty()) {
       Set<Long> own = new HashSet<>();
       parts.forEach(part -> own.add(part.inode()));
       List<Long> way = on.stream().filter(inode -> !own.contains(inode)).toList();
       for (Cacheable.Part part : parts) {
         List<Long> both = new ArrayList<>(way);
         both.add(part.inode());
-        keep(part.question(), part.answer(), both, term);
+        answers.put(part.question(), part.answer(), both, term);
       }
     }
-    shrink();
   }
 
   /// Keeps what came with an answer, such as where a directory lies, if nothing has come in
@@ -188,63 +167,29 @@ final class AnswerCache {
       Question question, Message place, Message answer, Delegated delegated, Duration life) {
     Delegated granted = granted(question, Optional.of(delegated));
     if (granted.getInodesCount() > 0) {
-      long asked = question.askedNanos;
-      keep(
-          place,
-          answer,
-          granted.getInodesList(),
-          new Term(granted.getNumber(), asked, asked + life.toNanos()));
-      shrink();
+      answers.put(place, answer, granted.getInodesList(), term(question, granted, life));
     }
   }
 
-  /// How long answers of one reply may be given.
-  private record Term(long grant, long askedNanos, long freshUntilNanos) {}
-
-  private void keep(Message question, Message answer, List<Long> on, Term term) {
-    remove(question);
-    long size = size(question, answer, on.size());
-    if (size <= bytesMax / SHARE_MAX) {
-      on.forEach(inode -> marks.hang(inode, question, term.grant()));
-      answers.put(question, new Kept(answer, on, size, term.askedNanos(), term.freshUntilNanos()));
-      bytes += size;
-    }
+  private static Term term(Question question, Delegated granted, Duration life) {
+    long lease = granted.getInodesCount() == 0 ? 0 : question.lease;
+    long asked = question.askedNanos;
+    return new Term(lease, granted.getNumber(), asked, asked + life.toNanos());
   }
 
   /// What holds still, if anything does.
   private Delegated granted(Question question, Optional<Delegated> delegated) {
     boolean holds =
         delegated.isPresent()
-            && lease != 0
-            && question.lease() == lease
+            && lease.number() != 0
+            && question.lease() == lease.number()
             && delegated.get().getInodesList().stream().noneMatch(question.recalled::contains);
     return holds ? delegated.get() : Delegated.getDefaultInstance();
   }
 
-  private static long size(Message question, Message answer, int inodes) {
-    long wire = (long) answer.getSerializedSize() + question.getSerializedSize();
-    return ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + INODE_BYTES * inodes;
-  }
-
-  private void shrink() {
-    while (bytes > bytesMax) {
-      Iterator<Message> eldest = answers.keySet().iterator();
-      remove(eldest.next());
-    }
-  }
-
-  private void remove(Message question) {
-    Kept kept = answers.remove(question);
-    if (kept == null) {
-      return;
-    }
-    bytes -= kept.bytes();
-    marks.release(kept.inodes(), question);
-  }
-
   /// What has gone since this was called last, by grants.
   synchronized List<Delegated> takeForgotten() {
-    return told(marks.takeForgotten());
+    return told(answers.marks().takeForgotten());
   }
 
   private List<Delegated> told(Map<Long, Long> gone) {
@@ -255,55 +200,71 @@ final class AnswerCache {
 
   /// Before this client changes a file: forgets what that makes void, as far as it can be told
   /// here. What is missed the service asks back.
-  synchronized Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
-    Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease);
+  Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
     FileRef file = path.reference();
-    List<Message> about = Questions.about(file);
+    // What comes between these looks and the lock is missed.
+    List<Kept> about = kept(Questions.about(file));
     Optional<Long> there = inode(about);
     if (kind == OwnChange.Kind.ADDING && there.isPresent()) {
-      return foreseen.build(); // it will be refused
-    }
-    long now = nanoClock.getAsLong();
-    Optional<Siblings> known =
-        kind == OwnChange.Kind.ADDING ? siblings(file, now) : Optional.empty();
-    if (known.isPresent() && own.making(known.get().getDirectory(), Questions.name(file), now)) {
-      foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
+      return Foreseen.newBuilder().setDelegationLease(lease.number()).build(); // it will be refused
     }
     Set<Long> touched = new HashSet<>();
     there.ifPresent(touched::add);
     if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
-      inode(Questions.about(path.parent().reference())).ifPresent(touched::add);
+      inode(kept(Questions.about(path.parent().reference()))).ifPresent(touched::add);
     }
-    Set<Message> gone = new HashSet<>();
-    touched.forEach(inode -> gone.addAll(marks.questions(inode)));
-    // The mark of its name is among these. What else is forgotten goes with the renewals.
-    for (Message question : about) {
-      Optional.ofNullable(answers.get(question)).ifPresent(kept -> touched.addAll(kept.inodes()));
-      gone.add(question);
+    Optional<Message> beside =
+        kind == OwnChange.Kind.ADDING ? Questions.siblings(file) : Optional.empty();
+    synchronized (this) {
+      Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease.number());
+      long now = nanoClock.getAsLong();
+      Optional<Siblings> known = siblings(beside, now);
+      if (known.isPresent() && own.making(known.get().getDirectory(), Questions.name(file), now)) {
+        foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
+      }
+      touched.forEach(answers::removeAll);
+      // The mark of its name is among these. What else is forgotten goes with the renewals.
+      for (Kept kept : about) {
+        touched.addAll(kept.marks());
+        answers.remove(kept);
+      }
+      return foreseen.addAllReturned(told(answers.marks().takeForgotten(touched))).build();
     }
-    gone.forEach(this::remove);
-    return foreseen.addAllReturned(told(marks.takeForgotten(touched))).build();
   }
 
-  private Optional<Long> inode(List<Message> questions) {
-    return questions.stream()
-        .map(answers::get)
-        .filter(Objects::nonNull)
-        .flatMap(kept -> Questions.inode(kept.answer()).stream())
-        .findFirst();
+  private List<Kept> kept(List<Message> questions) {
+    List<Kept> kept = new ArrayList<>();
+    for (Message question : questions) {
+      answers.get(question).ifPresent(kept::add);
+    }
+    return kept;
+  }
+
+  private static Optional<Long> inode(List<Kept> kept) {
+    for (Kept one : kept) {
+      Optional<Long> inode = Questions.inode(one.answer());
+      if (inode.isPresent()) {
+        return inode;
+      }
+    }
+    return Optional.empty();
   }
 
   /// The service has decided about a change that was foreseen.
-  synchronized void decided(Foreseen foreseen) {
-    if (foreseen.getDirectory() != 0 && foreseen.getDelegationLease() == lease) {
-      own.decided(foreseen.getDirectory(), new Name(foreseen.getName()), nanoClock.getAsLong());
+  void decided(Foreseen foreseen) {
+    if (foreseen.getDirectory() == 0) {
+      return;
+    }
+    synchronized (this) {
+      if (foreseen.getDelegationLease() == lease.number()) {
+        own.decided(foreseen.getDirectory(), new Name(foreseen.getName()), nanoClock.getAsLong());
+      }
     }
   }
 
   /// Whether there is certainly nothing under a name, by the names beside it.
-  private boolean missing(FileRef file) {
-    long now = nanoClock.getAsLong();
-    return siblings(file, now)
+  private synchronized boolean missing(FileRef file) {
+    return siblings(Questions.siblings(file), nanoClock.getAsLong())
         .filter(
             known ->
                 Collections.binarySearch(known.getDigestsList(), Questions.name(file).digest()) < 0)
@@ -312,16 +273,16 @@ final class AnswerCache {
   }
 
   /// Never by their age: what this client has made since is noted only while they are delegated.
-  private Optional<Siblings> siblings(FileRef file, long now) {
-    return Questions.siblings(file)
-        .map(answers::get)
-        .filter(kept -> usable(now) && kept.freshUntilNanos() - now > 0)
+  private Optional<Siblings> siblings(Optional<Message> question, long now) {
+    return question
+        .flatMap(answers::get)
+        .filter(kept -> lease.covers(kept, now) && kept.term().freshUntilNanos() - now > 0)
         .map(kept -> (Siblings) kept.answer());
   }
 
   /// Whether they are known.
-  synchronized boolean knowsSiblings(FileRef file) {
-    return siblings(file, nanoClock.getAsLong()).isPresent();
+  boolean knowsSiblings(FileRef file) {
+    return siblings(Questions.siblings(file), nanoClock.getAsLong()).isPresent();
   }
 
   /// A lease has begun; everything older is void.
@@ -329,13 +290,12 @@ final class AnswerCache {
   /// @param untilNanos when the memory must no longer be used
   synchronized void begun(long number, long untilNanos) {
     over();
-    lease = number;
-    usableUntilNanos = untilNanos;
+    lease = new Lease(number, untilNanos);
   }
 
   synchronized void renewed(long number, long untilNanos) {
-    if (number == lease && untilNanos - usableUntilNanos > 0) {
-      usableUntilNanos = untilNanos;
+    if (number == lease.number() && untilNanos - lease.untilNanos() > 0) {
+      lease = new Lease(number, untilNanos);
     }
   }
 
@@ -349,23 +309,20 @@ final class AnswerCache {
       return;
     }
     open.forEach(question -> question.recalled.addAll(asked));
-    asked.forEach(inode -> marks.questions(inode).forEach(this::remove));
+    asked.forEach(answers::removeAll);
   }
 
   /// This client has changed something, or may have: it sees that at once, however old its answers
   /// may be. Those that are delegated have been asked back.
-  synchronized void changed() {
+  void changed() {
     if (stalenessNanos == 0) {
       return;
     }
-    boolean usable = usable(nanoClock.getAsLong());
-    open.forEach(question -> question.changedMeanwhile = true);
-    List<Message> old =
-        answers.entrySet().stream()
-            .filter(entry -> !usable || !entry.getValue().delegated())
-            .map(Map.Entry::getKey)
-            .toList();
-    old.forEach(this::remove);
+    synchronized (this) {
+      long now = nanoClock.getAsLong();
+      open.forEach(question -> question.changedMeanwhile = true);
+      answers.all().stream().filter(kept -> !lease.covers(kept, now)).forEach(answers::remove);
+    }
   }
 
   /// Ends the lease unless somebody else may still give an answer again: the service would ask
@@ -380,17 +337,15 @@ final class AnswerCache {
 
   /// The lease is over.
   synchronized void over() {
-    lease = 0;
+    lease = Lease.NONE;
     answers.clear();
-    marks.clear();
     own.clear();
-    bytes = 0;
   }
 
   /// What the cache has done and has.
   record Counts(long hits, long misses, long recalls, long bytes) {}
 
   synchronized Counts counts() {
-    return new Counts(hits.sum(), misses.sum(), recalls.sum(), bytes);
+    return new Counts(hits.sum(), misses.sum(), recalls.sum(), answers.bytes());
   }
 }

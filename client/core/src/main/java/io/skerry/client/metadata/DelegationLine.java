@@ -42,7 +42,7 @@ final class DelegationLine {
   private final ScheduledExecutorService timer;
   private final Recalls recalls;
   private final AnswerCache cache;
-  private Optional<Line> line = Optional.empty();
+  private volatile Optional<Line> line = Optional.empty();
   private boolean starting;
   private boolean closed;
   private long pauseNanos = PAUSE_NANOS_MIN;
@@ -67,6 +67,9 @@ final class DelegationLine {
   void wanted() {
     long now = ElapsedTime.nanos();
     wantedNanos = now;
+    if (line.isPresent()) {
+      return; // every question comes here
+    }
     synchronized (this) {
       if (closed || starting || line.isPresent() || notBeforeNanos - now > 0) {
         return;

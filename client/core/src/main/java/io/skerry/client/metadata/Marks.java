@@ -1,53 +1,94 @@
 package io.skerry.client.metadata;
 
-import com.google.protobuf.Message;
 import io.skerry.proto.rpc.Delegated;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// What kept answers hang on, by the marks under which the service delegates it. Guarded by the
 /// cache.
-final class Marks {
+///
+/// @param <T> what hangs
+final class Marks<T> {
   /// Marks told to be forgotten with one renewal.
   private static final int FORGOTTEN_MAX = 10_000;
 
-  private final Map<Long, Held> held = new HashMap<>();
+  private final Map<Long, Held<T>> held = new HashMap<>();
 
   /// Marks that nothing hangs on any more, with their last grant; for the service to know.
   private final Map<Long, Long> forgotten = new LinkedHashMap<>();
 
-  private static final class Held {
-    private final Set<Message> questions = new HashSet<>();
+  private static final class Held<T> {
+    private final long mark;
+    private @Nullable Hook<T> first;
     private long grant;
-  }
 
-  void hang(long mark, Message question, long grant) {
-    Held known = held.computeIfAbsent(mark, any -> new Held());
-    known.questions.add(question);
-    known.grant = Math.max(known.grant, grant);
-    forgotten.remove(mark);
-  }
-
-  void release(Collection<Long> marks, Message question) {
-    for (long mark : marks) {
-      Held known = held.get(mark);
-      if (known != null && known.questions.remove(question) && known.questions.isEmpty()) {
-        held.remove(mark);
-        forgotten.put(mark, known.grant);
-      }
+    Held(long mark) {
+      this.mark = mark;
     }
   }
 
-  /// Questions whose answers hang on a mark.
-  List<Message> questions(long mark) {
-    Held known = held.get(mark);
-    return known == null ? List.of() : List.copyOf(known.questions);
+  /// One answer on one mark, in a list of all that hang there. On the way to a directory thousands
+  /// do, and each has to be taken off without a search.
+  static final class Hook<T> {
+    private final Held<T> held;
+    private final T answer;
+    private @Nullable Hook<T> previous;
+    private @Nullable Hook<T> next;
+
+    private Hook(Held<T> held, T answer) {
+      this.held = held;
+      this.answer = answer;
+    }
+
+    long mark() {
+      return held.mark;
+    }
+  }
+
+  Hook<T> hang(long mark, T answer, long grant) {
+    Held<T> known = held.computeIfAbsent(mark, Held::new);
+    Hook<T> hook = new Hook<>(known, answer);
+    hook.next = known.first;
+    if (known.first == null) {
+      forgotten.remove(mark);
+    } else {
+      known.first.previous = hook;
+    }
+    known.first = hook;
+    known.grant = Math.max(known.grant, grant);
+    return hook;
+  }
+
+  /// Once for each hook.
+  void release(Hook<T> hook) {
+    if (hook.next != null) {
+      hook.next.previous = hook.previous;
+    }
+    if (hook.previous == null) {
+      hook.held.first = hook.next;
+    } else {
+      hook.previous.next = hook.next;
+    }
+    if (hook.held.first == null) {
+      held.remove(hook.mark());
+      forgotten.put(hook.mark(), hook.held.grant);
+    }
+  }
+
+  /// The answers that hang on a mark.
+  List<T> hanging(long mark) {
+    Held<T> known = held.get(mark);
+    List<T> answers = new ArrayList<>();
+    for (Hook<T> hook = known == null ? null : known.first; hook != null; hook = hook.next) {
+      answers.add(hook.answer);
+    }
+    return answers;
   }
 
   /// Some marks that have been forgotten, with their last grants; they are not told again.

@@ -192,7 +192,7 @@ public final class MetadataRouter {
   }
 
   private void remember(String scope, String server) {
-    if (!server.equals(leaders.put(scope, server))) {
+    if (!server.equals(leaders.get(scope)) && !server.equals(leaders.put(scope, server))) {
       hints.remember(scope, server);
     }
   }

@@ -1,0 +1,145 @@
+package io.skerry.client.metadata;
+
+import com.google.protobuf.Message;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Answers by their questions, within so many bytes. Any thread may look one up without a lock;
+/// everything else is guarded by the cache. So the order of use is not kept: the oldest answer goes
+/// first, but one that was used meanwhile gets a second chance (CLOCK; Corbato, 1968).
+final class KeptAnswers {
+  /// What an answer costs beside its message, and each mark that it hangs on.
+  private static final long ANSWER_BYTES = 400;
+
+  private static final long MARK_BYTES = 150;
+
+  /// A message takes more memory than it has bytes on the wire.
+  private static final long BYTES_PER_WIRE_BYTE = 3;
+
+  /// One answer never takes more than this part of the memory.
+  private static final long SHARE_MAX = 8;
+
+  private final long bytesMax;
+  private final Map<Message, Kept> byQuestion = new ConcurrentHashMap<>();
+  private final Set<Kept> byAge = new LinkedHashSet<>();
+  private final Marks<Kept> marks = new Marks<>();
+  private long bytes;
+
+  KeptAnswers(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// How long answers of one reply may be given.
+  ///
+  /// @param lease under which they are delegated; 0 if they are not
+  record Term(long lease, long grant, long askedNanos, long freshUntilNanos) {}
+
+  /// One answer; equal to itself only.
+  static final class Kept {
+    private final Message question;
+    private final Message answer;
+    private final Term term;
+    private final long bytes;
+    private final List<Marks.Hook<Kept>> hooks;
+
+    /// Without a lock: a use that is missed costs one question.
+    private boolean used;
+
+    private Kept(Message question, Message answer, Term term, int marks) {
+      this.question = question;
+      this.answer = answer;
+      this.term = term;
+      long wire = (long) answer.getSerializedSize() + question.getSerializedSize();
+      this.bytes = ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + MARK_BYTES * marks;
+      this.hooks = new ArrayList<>(marks);
+    }
+
+    Message answer() {
+      return answer;
+    }
+
+    Term term() {
+      return term;
+    }
+
+    /// What it hangs on.
+    List<Long> marks() {
+      return hooks.stream().map(Marks.Hook::mark).toList();
+    }
+  }
+
+  Optional<Kept> get(Message question) {
+    Kept kept = byQuestion.get(question);
+    if (kept != null && !kept.used) {
+      kept.used = true;
+    }
+    return Optional.ofNullable(kept);
+  }
+
+  /// Keeps an answer in place of the last one, unless it is too large.
+  ///
+  /// @param on marks that it hangs on; none if it is not delegated
+  void put(Message question, Message answer, List<Long> on, Term term) {
+    Optional.ofNullable(byQuestion.get(question)).ifPresent(this::remove);
+    Kept kept = new Kept(question, answer, term, on.size());
+    if (kept.bytes > bytesMax / SHARE_MAX) {
+      return;
+    }
+    on.forEach(mark -> kept.hooks.add(marks.hang(mark, kept, term.grant())));
+    makeRoom(kept.bytes);
+    byAge.add(kept);
+    byQuestion.put(question, kept);
+    bytes += kept.bytes;
+  }
+
+  private void makeRoom(long wanted) {
+    for (int chances = byAge.size(); bytes + wanted > bytesMax; chances--) {
+      Kept oldest = byAge.iterator().next();
+      if (oldest.used && chances > 0) {
+        oldest.used = false;
+        byAge.remove(oldest);
+        byAge.add(oldest);
+      } else {
+        remove(oldest);
+      }
+    }
+  }
+
+  /// Does nothing if it has gone already.
+  void remove(Kept kept) {
+    if (byAge.remove(kept)) {
+      byQuestion.remove(kept.question);
+      bytes -= kept.bytes;
+      kept.hooks.forEach(marks::release);
+    }
+  }
+
+  /// Removes every answer that hangs on a mark.
+  void removeAll(long mark) {
+    marks.hanging(mark).forEach(this::remove);
+  }
+
+  List<Kept> all() {
+    return List.copyOf(byAge);
+  }
+
+  Marks<Kept> marks() {
+    return marks;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  void clear() {
+    byQuestion.clear();
+    byAge.clear();
+    marks.clear();
+    bytes = 0;
+  }
+}

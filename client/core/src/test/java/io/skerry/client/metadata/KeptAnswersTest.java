@@ -1,0 +1,59 @@
+package io.skerry.client.metadata;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.Message;
+import io.skerry.proto.rpc.FileRef;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// P2: with a mark goes every answer that hangs on it, and the service is told of a mark only when
+/// none does. Compared with a map.
+final class KeptAnswersTest {
+  private static final int QUESTIONS = 30;
+  private static final int MARKS = 20;
+
+  @Test
+  void answersAndMarksGoTogether() {
+    SplittableRandom random = new SplittableRandom(1);
+    KeptAnswers answers = new KeptAnswers(1 << 20);
+    Map<Message, List<Long>> model = new HashMap<>();
+    for (int step = 0; step < 5_000; step++) {
+      Set<Long> before = marks(model);
+      Message question = FileRef.newBuilder().setBase(random.nextInt(QUESTIONS)).build();
+      long mark = random.nextLong(MARKS);
+      switch (random.nextInt(4)) {
+        case 0 -> {
+          answers.removeAll(mark);
+          model.values().removeIf(on -> on.contains(mark));
+        }
+        case 1 -> {
+          answers.get(question).ifPresent(answers::remove);
+          model.remove(question);
+        }
+        default -> {
+          List<Long> on = random.longs(3, 0, MARKS).boxed().toList();
+          answers.put(question, question, on, new KeptAnswers.Term(1, step, 0, 0));
+          model.put(question, on);
+        }
+      }
+      Map<Message, List<Long>> kept = new HashMap<>();
+      answers.all().forEach(one -> kept.put(one.answer(), one.marks()));
+      assertEquals(model, kept, "step " + step);
+      assertEquals(model.containsKey(question), answers.get(question).isPresent());
+      before.removeAll(marks(model));
+      assertEquals(before, answers.marks().takeForgotten().keySet(), "step " + step);
+    }
+  }
+
+  private static Set<Long> marks(Map<Message, List<Long>> model) {
+    Set<Long> marks = new HashSet<>();
+    model.values().forEach(marks::addAll);
+    return marks;
+  }
+}
