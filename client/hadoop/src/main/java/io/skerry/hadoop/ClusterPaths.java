@@ -2,6 +2,8 @@ package io.skerry.hadoop;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathIOException;
 
@@ -62,6 +64,31 @@ final class ClusterPaths {
       throw new PathIOException(inCluster, "is outside of " + uri + ", which begins at " + root);
     }
     return new Path(uri.getScheme(), uri.getAuthority(), inCluster.substring(root.length()));
+  }
+
+  /// The same of a path that the cluster has given, which needs no tidying. Hadoop's would take
+  /// most of the time of a listing.
+  Path given(String inCluster) throws IOException {
+    if (!inCluster.startsWith(root) || !inCluster.startsWith("/", root.length())) {
+      return inHadoop(inCluster);
+    }
+    try {
+      String own = inCluster.substring(root.length());
+      return new Path(uri.resolve(new URI(null, null, own, null, null)));
+    } catch (URISyntaxException e) {
+      throw new PathIOException(inCluster, e);
+    }
+  }
+
+  /// What Hadoop's `makeQualified` makes of an absolute path that needs no tidying, without parsing
+  /// it again; empty for others.
+  Optional<Path> qualified(Path path) {
+    URI own = path.toUri();
+    boolean plain =
+        own.toString().equals(own.getRawPath())
+            && path.isUriPathAbsolute()
+            && !own.getRawPath().endsWith("/");
+    return plain ? Optional.of(new Path(uri.resolve(own))) : Optional.empty();
   }
 
   /// What a symbolic link to a path says. A relative path stays so.

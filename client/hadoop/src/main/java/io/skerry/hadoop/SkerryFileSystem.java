@@ -203,7 +203,8 @@ public final class SkerryFileSystem extends ClusterFileSystem {
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
     String file = reads(Operations.GET_FILE_STATUS, path);
-    return cluster().statuses().of(cluster().names().status(file), makeQualified(path));
+    Path qualified = cluster().paths().qualified(path).orElseGet(() -> makeQualified(path));
+    return cluster().statuses().of(cluster().names().status(file), qualified);
   }
 
   @Override

@@ -25,7 +25,7 @@ final class Statuses {
   }
 
   SkerryFileStatus of(FileStatus status) throws IOException {
-    return of(status, paths.inHadoop(status.path()));
+    return of(status, paths.given(status.path()));
   }
 
   /// What a symbolic link leads to, as a path of this file system. A relative target stays so.

@@ -1,0 +1,49 @@
+package io.skerry.hadoop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathIOException;
+import org.junit.jupiter.api.Test;
+
+/// The quick ways to a path lead where Hadoop's own do.
+final class ClusterPathsTest {
+  private static final URI CLUSTER = URI.create("skerry://some-cluster");
+  private static final List<String> PATHS =
+      List.of("/", "/a", "/a/b c", "/a:b/c:d", "/50%", "/%41%2F", "/a?b#c", "/ä/[名]*", "/.a/..b");
+
+  @Test
+  void pathsThatTheClusterGives() throws IOException {
+    for (String root : List.of("/", "/demo/in")) {
+      ClusterPaths paths = new ClusterPaths(CLUSTER, root);
+      for (String path : PATHS) {
+        String inCluster = paths.inCluster(new Path(null, null, path));
+        assertAlike(paths.inHadoop(inCluster), paths.given(inCluster));
+      }
+    }
+    assertThrows(PathIOException.class, () -> new ClusterPaths(CLUSTER, "/a").given("/ab/c"));
+  }
+
+  @Test
+  void pathsThatAreQualified() {
+    ClusterPaths paths = new ClusterPaths(CLUSTER, "/");
+    for (String text : PATHS.subList(1, PATHS.size())) {
+      Path path = new Path(text);
+      assertAlike(path.makeQualified(CLUSTER, path), paths.qualified(path).orElseThrow());
+    }
+    for (String other : List.of("a/b", "skerry:///a", "//elsewhere/a", "/a/.", "/")) {
+      assertEquals(Optional.empty(), paths.qualified(new Path(other)));
+    }
+  }
+
+  private static void assertAlike(Path expected, Path path) {
+    assertEquals(expected, path);
+    assertEquals(expected.hashCode(), path.hashCode());
+    assertEquals(expected.toUri().toString(), path.toUri().toString());
+  }
+}
