@@ -37,6 +37,15 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
         == last(state, Counter.Kind.TRASH, namespace);
   }
 
+  /// What has been in the trash of a namespace for longest.
+  public static Optional<Trashed> oldest(StateReader state, int namespace) {
+    if (empty(state, namespace)) {
+      return Optional.empty();
+    }
+    long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
+    return state.scan(Trashed.after(namespace, gone), 1).stream().findFirst();
+  }
+
   /// The next step for a namespace, if one is due.
   public static Optional<ExpireTrash> due(StateReader state, Namespace namespace, long nowNanos) {
     if (empty(state, namespace.id())) {

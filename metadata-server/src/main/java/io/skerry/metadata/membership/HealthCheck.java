@@ -8,6 +8,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +26,14 @@ public final class HealthCheck {
   private final Groups groups;
   private final RootDirectory directory;
   private final NodeLedger ledger;
+  private final InstantSource clock;
   private final RepairProgress progress = new RepairProgress();
 
-  HealthCheck(Groups groups, RootDirectory directory, NodeLedger ledger) {
+  HealthCheck(Groups groups, RootDirectory directory, NodeLedger ledger, InstantSource clock) {
     this.groups = groups;
     this.directory = directory;
     this.ledger = ledger;
+    this.clock = clock;
   }
 
   /// How bad it is.
@@ -116,6 +119,7 @@ public final class HealthCheck {
                 RepairReport.crowding(rows).stream(),
                 held.stream(),
                 compaction.activity().stream(),
+                NamespaceWork.of(rows, groups.data(), clock.instant()).activities().stream(),
                 rows.unreported().stream().map(HealthCheck::unreported).distinct(),
                 NamespaceKeys.activities(rows, groups).stream())
             .flatMap(lines -> lines)

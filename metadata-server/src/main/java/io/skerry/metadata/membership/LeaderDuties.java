@@ -110,7 +110,7 @@ public final class LeaderDuties {
 
   /// The look at everything, and the measuring of how fast repair is that it needs.
   public HealthCheck startHealth(NodeLedger ledger) {
-    HealthCheck health = new HealthCheck(groups, directory, ledger);
+    HealthCheck health = new HealthCheck(groups, directory, ledger, clock);
     housekeeping.every(TEN_SECONDS, "progress of repair", health::measure);
     return health;
   }

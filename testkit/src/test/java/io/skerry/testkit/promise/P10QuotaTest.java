@@ -77,6 +77,7 @@ class P10QuotaTest {
   @Test
   void aLargeDirectoryGetsItsFirstQuota(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().pauseJob("recount", PATIENCE.multipliedBy(5));
       FileSystem files = admin.files();
       files.makeDirectory("/demo/grown", 0755);
       files.makeDirectory("/demo/grown/0", 0755);
@@ -89,6 +90,8 @@ class P10QuotaTest {
       }
 
       files.quotas().set("/demo/grown", 0, 100);
+      await().atMost(PATIENCE).until(() -> healthTellsOfACount(admin));
+      admin.cluster().pauseJob("recount", Duration.ZERO);
 
       DirectoryQuotaStatus counted =
           await()
@@ -96,7 +99,13 @@ class P10QuotaTest {
               .until(() -> files.quotas().find("/demo/grown").orElseThrow(), it -> !it.counting());
       assertEquals(1 + 9 * 512, counted.inodes());
       assertRefused(() -> files.makeDirectory("/demo/grown/8/8/more", 0755));
+      await().atMost(PATIENCE).until(() -> !healthTellsOfACount(admin));
     }
+  }
+
+  private static boolean healthTellsOfACount(Skerry admin) throws SkerryException {
+    return admin.cluster().health().activities().stream()
+        .anyMatch(line -> line.startsWith("/demo counts a large directory"));
   }
 
   private static void aDirectoryIsHeldToItsShare(FileSystem files, FileSystem admin)

@@ -136,6 +136,9 @@ class P10TrashTest {
         admin.cluster().setQuota("paused", 0, 102);
         await().atMost(PATIENCE).until(() -> trashed("/paused") < 100);
         await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
+        String explained = done("explain namespace paused");
+        assertTrue(explained.contains("can be brought back for 1d"), explained);
+        assertTrue(explained.contains("/paused is short of quota"), explained);
       } finally {
         done("job resume reclaim");
       }

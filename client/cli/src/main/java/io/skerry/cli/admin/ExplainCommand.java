@@ -213,6 +213,9 @@ public final class ExplainCommand implements Callable<Integer> {
             namespace.copies(),
             namespace.minCopies(),
             namespace.metadataGroup()));
+    if (namespace.trashSeconds() > 0) {
+      say("  " + NamespaceTrash.words(namespace));
+    }
     activities(skerry, name);
     problems(skerry, "namespace " + name, true);
     return true;

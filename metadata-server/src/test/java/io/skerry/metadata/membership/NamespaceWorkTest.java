@@ -1,0 +1,61 @@
+package io.skerry.metadata.membership;
+
+import static io.skerry.metadata.command.Scene.ADMIN;
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static io.skerry.metadata.command.Scene.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.command.DeleteTree;
+import io.skerry.metadata.command.EmptyTrash;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.SetQuota;
+import io.skerry.metadata.command.SetTrash;
+import io.skerry.metadata.model.Namespace;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What `health` says of a trash that keeps things for an hour.
+class NamespaceWorkTest {
+  private static final long HOUR = 3_600;
+
+  private final Scene scene = new Scene();
+  private long removedNanos;
+  private long number;
+
+  @BeforeEach
+  void remove() {
+    scene.done(new SetTrash(ADMIN, "demo", HOUR));
+    scene.file(ALICE, "a", 0644);
+    removedNanos = scene.tick();
+    number = scene.done(new DeleteTree(removedNanos, ALICE, at("a"))).ids().get(1);
+  }
+
+  private List<String> saidAfter(long seconds) {
+    NamespaceWork work = new NamespaceWork(Instant.ofEpochSecond(seconds, removedNanos));
+    work.add(scene.store(), scene.store().get(Namespace.key(NAMESPACE)).orElseThrow());
+    return work.activities();
+  }
+
+  @Test
+  void aNamespaceIsNamedOnceSomethingIsDue() {
+    assertEquals(
+        List.of("the trash of 1 namespace holds things whose time is not over"), saidAfter(HOUR));
+    assertEquals(
+        List.of("/demo lets go of old things in its trash; one was due 90 s ago"),
+        saidAfter(HOUR + 90));
+  }
+
+  @Test
+  void aFullQuotaIsNamedAsLongAsTheTrashCanMakeRoom() {
+    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 1)));
+    assertEquals(
+        List.of("/demo is short of quota: the oldest things leave its trash before their time"),
+        saidAfter(0));
+
+    scene.done(new EmptyTrash(scene.tick(), ALICE, NAMESPACE, List.of(number)));
+    assertEquals(List.of(), saidAfter(0));
+  }
+}
