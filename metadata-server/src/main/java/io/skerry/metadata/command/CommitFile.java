@@ -92,7 +92,8 @@ public record CommitFile(
     Allocation handle = Allocation.handle(session, namespace, inode);
     if (!Permissions.ownerOrSuperuser(caller, file) && state.get(handle.key()).isEmpty()) {
       throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED, "The session has not opened the file for writing");
+          ErrorCode.PERMISSION_DENIED,
+          "The session has not opened the file for writing, or only as its former owner");
     }
   }
 

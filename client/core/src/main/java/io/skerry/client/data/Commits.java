@@ -34,6 +34,7 @@ final class Commits {
   private final WriteHandle handle;
   private final CreateOptions options;
   private final ChunkSupply supply;
+  private final WriteHold hold;
   private final boolean append;
 
   /// Whether others may change the file between two commits of this writer.
@@ -68,6 +69,7 @@ final class Commits {
     this.append = options.existing() == CreateOptions.Existing.EXTENDED;
     this.shared = shared || append;
     this.supply = new ChunkSupply(context, path, handle);
+    this.hold = WriteHold.begin(context.open(), path, handle);
     this.status = handle.status();
     this.replace = !handle.created() && options.existing() == CreateOptions.Existing.REPLACED;
     this.expectedVersion =
@@ -81,6 +83,10 @@ final class Commits {
 
   ChunkSupply supply() {
     return supply;
+  }
+
+  WriteHold hold() {
+    return hold;
   }
 
   /// The file as of the last commit; empty if it is still to be made.
@@ -255,7 +261,23 @@ final class Commits {
             .setNeedsName(options.needsName())
             .setCloses(closes);
     given.mode().ifPresent(request::setMode);
-    return context.calls().commit(path, request.build());
+    try {
+      return context.calls().commit(path, request.build());
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || !openedAgain(e)) {
+        throw e;
+      }
+      return context.calls().commit(path, request.build());
+    }
+  }
+
+  private boolean openedAgain(SkerryException refusal) {
+    try {
+      return hold.openAgain(context.calls());
+    } catch (SkerryException e) {
+      refusal.addSuppressed(e); // it names the file by its number
+      return false;
+    }
   }
 
   private static long nanos(Optional<Instant> time) {

@@ -50,7 +50,7 @@ public final class ContentWriter {
     this.handle = handle;
     this.options = options;
     this.commits = new Commits(context, path, handle, options, shared);
-    this.hold = WriteHold.begin(context.open(), path, handle);
+    this.hold = commits.hold();
   }
 
   /// Makes or opens the file, or prepares to make it with the first commit.

@@ -1,6 +1,7 @@
 package io.skerry.client.data;
 
 import com.google.protobuf.ByteString;
+import io.skerry.client.CreateOptions;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.metadata.StartInode;
@@ -13,10 +14,14 @@ final class WriteHold implements OpenFiles.Open {
   private final WriteHandle handle;
   private boolean done;
 
+  /// The session that has counted an open of this writer; 0: none.
+  private long countedIn;
+
   private WriteHold(OpenFiles open, RemotePath path, WriteHandle handle) {
     this.open = open;
     this.path = path;
     this.handle = handle;
+    this.countedIn = handle.countedIn();
   }
 
   /// Held until {@link #end}; of a file that is still to be made nothing is held.
@@ -51,6 +56,21 @@ final class WriteHold implements OpenFiles.Open {
     // Whatever others have written: the writer finds out at its commit.
   }
 
+  /// An owner's open is not counted, and gives him no right once the file is somebody else's. Opens
+  /// it once more, by the rights that he has now.
+  ///
+  /// @return whether a commit that was refused is worth another try
+  boolean openAgain(ContentCalls calls) throws SkerryException {
+    if (countedIn != 0 || handle().isEmpty()) {
+      return false;
+    }
+    WriteHandle again =
+        calls.openForWrite(byNumber(), CreateOptions.defaults().updating().withoutCreating());
+    calls.keep(path, again.chunks());
+    countedIn = again.countedIn();
+    return again.keyId() == handle.keyId();
+  }
+
   /// The writer is done.
   ///
   /// @return whether the client has the file open no longer, which its last commit may say
@@ -60,8 +80,8 @@ final class WriteHold implements OpenFiles.Open {
 
   /// The writer is done, and no commit is to come.
   void endUntold() {
-    if (!done && handle.countedIn() != 0) {
-      open.takeBack(this, handle.countedIn());
+    if (!done && countedIn != 0) {
+      open.takeBack(this, countedIn);
     }
     done = true;
     if (end()) {
