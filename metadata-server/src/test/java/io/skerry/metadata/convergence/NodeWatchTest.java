@@ -9,6 +9,8 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.membership.NodeTasks;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.ClusterIdentity.Older;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
@@ -23,6 +25,8 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.FormatLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -222,6 +226,24 @@ class NodeWatchTest {
     var _ = new ReconcileCopies(0, NODE, PG, List.of(), unknown).decide(state);
 
     assertEquals(10, new NodeTasks().deletes(state, NODE, Long.MAX_VALUE, any -> false).size());
+  }
+
+  /// The restored backup knows the chunk in fragments, an earlier one only its copies.
+  @Test
+  void afterARestoreCopiesThatAnEarlierBackupKnowsAreKeptAndNoDifference() {
+    Chunk.Coded fragments = new Chunk.Coded(new Coding(2, 1), chunk(20), 3);
+    state.put(state.get(Chunk.key(chunk(1))).orElseThrow().withFragments(fragments, false));
+    ClusterIdentity restored =
+        new ClusterIdentity("test", Scene.INCARNATION + 1, FormatLevel.NEWEST, 1, Older.KEPT);
+    state.put(restored);
+
+    assertEquals(List.of(), findings().stream().flatMap(it -> it.unknown().stream()).toList());
+    answerWithout(0);
+    assertEquals(0, watch.divergent());
+    assertEquals(List.of(1), noted(picture()).stream().map(Divergence::kept).toList());
+
+    state.put(restored.with(Older.MAY_GO));
+    assertEquals(List.of(chunk(1)), findings().getFirst().unknown());
   }
 
   /// What comes of three answers with all ten chunks.

@@ -18,7 +18,12 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -304,6 +309,36 @@ final class GroupReplicaTest {
     await().atMost(TestCluster.PATIENCE).until(() -> told.contains("leading " + successor));
     assertNull(cluster.server(successor).fatal().get());
     assertFalse(cluster.replica(successor).term() <= 0);
+  }
+
+  @Test
+  void aLeaderThatCannotReadAnEntryForAFollowerEnds() throws Exception {
+    int behind = TestCluster.others(cluster.leader()).get(0);
+    cluster.stop(behind);
+    cluster.commit(TestCluster.group("rotten", 1));
+    for (int i = 0; i < 10; i++) {
+      cluster.commit(TestCluster.group("more than stay in memory", i));
+    }
+    List<Integer> others = TestCluster.others(behind);
+    for (int server : others) { // whichever leads
+      rot(cluster.directory(server).resolve("log/segment-0.log"), "rotten");
+    }
+
+    cluster.start(behind);
+
+    await().atMost(TestCluster.PATIENCE).until(() -> others.stream().anyMatch(this::ended));
+  }
+
+  private static void rot(Path file, String text) throws IOException {
+    int place = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      assertEquals(1, channel.write(ByteBuffer.allocate(1), place));
+    }
+  }
+
+  private boolean ended(int server) {
+    return String.valueOf(cluster.server(server).fatal().get()).contains("is damaged")
+        && !cluster.replica(server).leading();
   }
 
   private static RefusedException refusal(CompletableFuture<?> answer) {

@@ -1,10 +1,15 @@
 package io.skerry.testkit.promise;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.server.Certification;
+import io.skerry.proto.security.PeerIdentity;
+import io.skerry.proto.security.Pem;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
@@ -12,6 +17,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +47,45 @@ class P7CertificatesEndedTest {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
       assertFalse(cli.succeed("token", "create", "user", "alice").isEmpty());
     }
+  }
+
+  @Test
+  void commandsWarnForTheLastTwoWeeks() throws Exception {
+    assertEquals(List.of(), warnings(15));
+    List<String> warnings = warnings(13);
+    assertEquals(1, warnings.size());
+    assertTrue(warnings.getFirst().contains("your certificate ends at"), warnings::toString);
+  }
+
+  /// Of a command that finds no server, by somebody whose 90 days are nearly over.
+  private List<String> warnings(int daysLeft) throws Exception {
+    Instant issued = Instant.now().minus(Duration.ofDays(90 - daysLeft));
+    CertificateAuthority authority = CertificateAuthority.create("test", issued);
+    KeyPair pair = CertificateAuthority.newKeyPair();
+    X509Certificate certificate =
+        authority.issue(
+            new PeerIdentity("test", Role.USER, "alice"), pair.getPublic(), List.of(), issued);
+    Path folder = Files.createDirectories(directory.resolve(".config/skerry"));
+    Files.writeString(folder.resolve("c"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
+    Files.writeString(
+        folder.resolve("a"), Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+    Files.writeString(
+        folder.resolve("k"), Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    Files.setPosixFilePermissions(
+        folder.resolve("k"), PosixFilePermissions.fromString("rw-------"));
+    Files.writeString(
+        folder.resolve("config.yaml"),
+        """
+        default: test
+        clusters:
+          test: {servers: ["127.0.0.1:1"], identity: alice}
+        identities:
+          alice: {certificate: c, key: k, authority: a}
+        """);
+    return new CliRun(directory)
+        .run(List.of("--timeout", "1", "ls", "/demo")).errorLines().stream()
+            .filter(line -> line.startsWith("skerry: warning"))
+            .toList();
   }
 
   private Path certify(LocalCluster cluster, String role, String name) throws IOException {

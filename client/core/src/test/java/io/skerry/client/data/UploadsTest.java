@@ -2,20 +2,27 @@ package io.skerry.client.data;
 
 import static java.util.stream.Collectors.toSet;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.played.PlayedCluster;
 import io.skerry.client.played.PlayedSessions;
 import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.UncommittedCopies;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// What the service is told of chunks that are not yet committed.
+/// Chunks that are not yet committed: what the service is told of them, and the end of their
+/// session.
 final class UploadsTest {
   private static final int CHUNK_BYTES = 256 * 1024;
 
@@ -45,6 +52,33 @@ final class UploadsTest {
 
       writer.sync();
       await().until(() -> told().isEmpty());
+    }
+  }
+
+  @Test
+  void aChunkThatIsUnderWayWhenItsSessionEndsIsStoredAnew() throws Exception {
+    byte[] content = new byte[CHUNK_BYTES + 1];
+    new Random(1).nextBytes(content);
+    try (PlayedCluster cluster = new PlayedCluster(sessions)) {
+      FileSystem files = cluster.skerry().files();
+      FileWriter writer = files.create("/demo/file", CreateOptions.defaults());
+      writer.write(content);
+      long lastOfOldSession = cluster.files().allocated();
+
+      sessions.expire();
+      await()
+          .until(
+              () -> {
+                files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
+                return sessions.opened() == 2;
+              });
+      writer.close();
+
+      NewChunk first = cluster.files().commits().get(0).getChunks(0);
+      assertTrue(first.getChunk().getLow() > lastOfOldSession, first::toString);
+      try (FileReader reader = files.open("/demo/file")) {
+        assertArrayEquals(content, reader.stream().readAllBytes());
+      }
     }
   }
 

@@ -12,6 +12,8 @@ import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.SessionServiceGrpc.SessionServiceImplBase;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +26,7 @@ public final class PlayedSessions extends SessionServiceImplBase {
   private final List<HoldFilesRequest> holds = new CopyOnWriteArrayList<>();
   private final int leaseMillis;
   private volatile int restMillis;
+  private volatile int expired;
   private volatile ServerList servers = ServerList.getDefaultInstance();
 
   public PlayedSessions(int leaseMillis) {
@@ -50,6 +53,11 @@ public final class PlayedSessions extends SessionServiceImplBase {
   /// Idle sessions may be silent for so long.
   public void rest(int millis) {
     restMillis = millis;
+  }
+
+  /// The sessions that there are now are renewed no more.
+  public void expire() {
+    expired = opened.get();
   }
 
   public int ended() {
@@ -86,6 +94,10 @@ public final class PlayedSessions extends SessionServiceImplBase {
 
   @Override
   public void renewSession(RenewSessionRequest request, StreamObserver<RenewSessionReply> answer) {
+    if (request.getSession() <= expired) {
+      answer.onError(ErrorTrailer.exception(ErrorCode.SESSION_LOST, ""));
+      return;
+    }
     renewals.add(request);
     answer.onNext(
         RenewSessionReply.newBuilder()
