@@ -11,8 +11,10 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 /// P2: what a client answers from memory is what the service allows at that moment.
@@ -176,6 +178,27 @@ class AnswerCacheTest {
     assertEquals(Optional.of(answer(6)), found(question("b")));
   }
 
+  /// A reader takes no lock. He looks at the clock between finding an answer and judging it.
+  @Test
+  void anAnswerThatWasFoundUnderALeaseThatRanOutIsNotGivenUnderTheNext() {
+    Queue<Runnable> meanwhile = new ArrayDeque<>();
+    AnswerCache raced =
+        new AnswerCache(
+            BYTES_MAX,
+            Duration.ZERO,
+            () -> {
+              Optional.ofNullable(meanwhile.poll()).ifPresent(Runnable::run);
+              return now;
+            });
+    raced.begun(LEASE, now + 1);
+    raced.answered(raced.ask(question("a")), answer(2), on(1, 2L), LIFE, List.of());
+    assertTrue(raced.find(question("a"), Optional.empty()).isPresent());
+    pass(Duration.ofSeconds(1));
+    meanwhile.add(() -> raced.begun(LEASE + 1, now + 1));
+
+    assertEquals(Optional.empty(), raced.find(question("a"), Optional.empty()));
+  }
+
   @Test
   void anAnswerOfAnEarlierLeaseIsNotKept() {
     lease(Duration.ofMillis(300));
@@ -216,7 +239,7 @@ class AnswerCacheTest {
   }
 
   @Test
-  void whatWasNotUsedForLongestGoesAndTheServiceIsTold() {
+  void theOldestThatWasNotUsedGoesAndTheServiceIsTold() {
     lease(Duration.ofMinutes(1));
     keep("first", 2, 1);
     int inode = 3;
