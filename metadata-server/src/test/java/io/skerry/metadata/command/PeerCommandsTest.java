@@ -223,6 +223,19 @@ class PeerCommandsTest {
   }
 
   @Test
+  void aHomeIsASiteThatAVoterHasTold() {
+    done(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+    Peer silent = new Peer("m2", new Node.Place("", ""), "h:9402", "h:9502", Peer.State.SERVING);
+    done(new SeedPeers(List.of(peer(1), silent)));
+    done(withOwnGroup("lake", "m1", "m2"));
+    SetHome home = new SetHome(ADMIN, "lake", "b");
+    assertTrue(
+        rejected(ErrorCode.INVALID_ARGUMENT, home).endsWith("a, one that m2 has not told yet"));
+    done(new RegisterPeer("m2", new Node.Place("b", "r1"), "h:9402", "h:9502", false));
+    done(home);
+  }
+
+  @Test
   void votersOfAGroupAreEnoughAndThereAndStay() {
     done(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
     seed(5);

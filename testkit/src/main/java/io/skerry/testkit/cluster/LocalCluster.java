@@ -326,12 +326,10 @@ public final class LocalCluster implements AutoCloseable {
         foundation.write(JoinClient.join(token, List.of(), START_DEADLINE));
       }
       admin.cluster().createNamespace(NamespaceSpec.of("demo").withOwner("alice"));
-      if (spec.storage() > 0) {
-        await()
-            .atMost(START_DEADLINE)
-            .pollInterval(POLL)
-            .until(() -> placed(admin.cluster().describe()));
-      }
+      await()
+          .atMost(START_DEADLINE)
+          .pollInterval(POLL)
+          .until(() -> placed(admin.cluster().describe()));
       if (spec.storage() >= COPIES) {
         awaitFirstFile();
       }
@@ -359,11 +357,13 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Whether files can be stored on as many nodes as they want: groups of the first nodes alone may
-  /// come before those of all.
+  /// Whether founders at several sites have told theirs, and files can be stored on as many nodes
+  /// as they want: groups of the first nodes alone may come before those of all.
   private boolean placed(ClusterDescription description) {
     int wanted = Math.min(COPIES, spec.storage());
-    return description.placementGroups().stream().anyMatch(pg -> pg.nodes().size() >= wanted);
+    return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))
+        && (wanted == 0
+            || description.placementGroups().stream().anyMatch(pg -> pg.nodes().size() >= wanted));
   }
 
   private Optional<String> leaderOf(int group) throws SkerryException {
