@@ -2,6 +2,7 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Change;
@@ -28,28 +29,42 @@ public final class LogEntryCodec {
   }
 
   public static byte[] encode(GroupIdentity identity, List<Change> changes) {
-    LogEntry.Builder entry =
-        LogEntry.newBuilder()
-            .setFormat(FORMAT)
-            .setGroup(identity.group())
-            .setCluster(identity.cluster())
-            .setIncarnation(identity.incarnation());
+    return encode(entry(identity, changes));
+  }
+
+  /// What decoding an entry with these changes would answer; its rows are known.
+  public static Entry entry(GroupIdentity identity, List<Change> changes) {
+    List<EncodedChange> encoded = new ArrayList<>(changes.size());
     for (Change change : changes) {
       RowKey<?> key = change.key();
-      RowChange.Builder stored =
-          RowChange.newBuilder()
-              .setTable(key.table().number())
-              .setKey(UnsafeByteOperations.unsafeWrap(key.bytes()));
-      switch (change) {
-        case Change.Put put ->
-            stored.setValue(UnsafeByteOperations.unsafeWrap(RowCodec.encode(put.row())));
-        case Change.Delete _ -> stored.setDelete(true);
-        case Change.DeleteRange range ->
-            stored.setDelete(true).setValue(UnsafeByteOperations.unsafeWrap(range.end().bytes()));
-      }
-      entry.addChanges(stored);
+      encoded.add(
+          switch (change) {
+            case Change.Put(Row row) ->
+                new EncodedChange(key.table(), key.bytes(), RowCodec.encode(row), false, row);
+            case Change.Delete _ -> new EncodedChange(key.table(), key.bytes(), NOTHING, true);
+            case Change.DeleteRange range ->
+                new EncodedChange(key.table(), key.bytes(), range.end().bytes(), true);
+          });
     }
-    return entry.build().toByteArray();
+    return new Entry(identity, encoded);
+  }
+
+  public static byte[] encode(Entry entry) {
+    LogEntry.Builder message =
+        LogEntry.newBuilder()
+            .setFormat(FORMAT)
+            .setGroup(entry.identity().group())
+            .setCluster(entry.identity().cluster())
+            .setIncarnation(entry.identity().incarnation());
+    for (EncodedChange change : entry.changes()) {
+      message.addChanges(
+          RowChange.newBuilder()
+              .setTable(change.table().number())
+              .setKey(UnsafeByteOperations.unsafeWrap(change.key()))
+              .setValue(UnsafeByteOperations.unsafeWrap(change.body()))
+              .setDelete(change.delete()));
+    }
+    return message.build().toByteArray();
   }
 
   /// @throws CodecException if this version cannot read the entry

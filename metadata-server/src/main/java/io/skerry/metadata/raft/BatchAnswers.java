@@ -1,6 +1,7 @@
 package io.skerry.metadata.raft;
 
 import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.raft.delegation.Flight;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.types.ErrorCode;
@@ -24,9 +25,9 @@ record BatchAnswers(
       List<Draft.Executed> executed, Flight flight, Set<LockWaits.File> locked) {}
 
   /// Answers all its commands once the log has decided.
-  Proposal whenDecided(Draft draft) {
+  Proposal whenDecided(Draft draft, LogEntryCodec.Entry entry) {
     Effects effects = new Effects(draft.executed(), draft.flight(), draft.locked());
-    return new Proposal(result -> answer(effects, result));
+    return new Proposal(entry, result -> answer(effects, result));
   }
 
   /// Called by the thread that applies, which must not wait.

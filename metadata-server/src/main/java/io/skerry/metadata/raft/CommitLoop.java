@@ -330,16 +330,18 @@ final class CommitLoop implements AutoCloseable {
       draft.close();
       return Optional.empty();
     }
+    LogEntryCodec.Entry changes;
     byte[] entry;
     try (draft) {
-      entry = encode(draft.batch());
+      changes = LogEntryCodec.entry(identity, draft.batch().changes());
+      entry = encode(changes);
     } catch (RuntimeException e) {
       LOG.error("{}: a batch of {} commands failed", identity, draft.executed().size(), e);
       draft.flight().over();
       answers.refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
       return Optional.empty();
     }
-    Proposal proposal = answers.whenDecided(draft);
+    Proposal proposal = answers.whenDecided(draft, changes);
     long proposed = System.nanoTime();
     node.apply(new Task(ByteBuffer.wrap(entry), proposal, draft.term()));
     return Optional.of(new Entry(draft, proposal, entry.length, proposed));
@@ -358,8 +360,8 @@ final class CommitLoop implements AutoCloseable {
     }
   }
 
-  private byte[] encode(Batch batch) {
-    byte[] entry = LogEntryCodec.encode(identity, batch.changes());
+  private static byte[] encode(LogEntryCodec.Entry changes) {
+    byte[] entry = LogEntryCodec.encode(changes);
     if (entry.length > ENTRY_BYTES_MAX) {
       throw new IllegalStateException("an entry of " + entry.length + " bytes cannot be sent");
     }

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,15 +70,15 @@ final class GroupStateMachine extends StateMachineAdapter {
       index = entries.getIndex();
       ByteBuffer data = entries.getData();
       bytes += data.remaining();
+      Closure done = entries.done();
       try {
-        apply(index, data);
+        apply(index, data, done);
       } catch (Throwable e) {
         entries.setErrorAndRollback(
             1, new Status(RaftError.ESTATEMACHINE, "entry %d cannot be applied: %s", index, e));
         events.fatal(e);
         return;
       }
-      Closure done = entries.done();
       if (done instanceof Proposal proposal) {
         proposal.appliedAt(index);
       }
@@ -94,11 +95,12 @@ final class GroupStateMachine extends StateMachineAdapter {
     }
   }
 
-  private void apply(long index, ByteBuffer data) {
+  private void apply(long index, ByteBuffer data, @Nullable Closure done) {
     if (index <= store.appliedIndex()) {
       return; // replayed from the log after a restart; the rows are there
     }
-    LogEntryCodec.Entry entry = LogEntryCodec.decode(data);
+    LogEntryCodec.Entry entry =
+        done instanceof Proposal own ? own.entry() : LogEntryCodec.decode(data);
     if (!entry.identity().equals(identity)) {
       throw new IllegalStateException(
           "entry " + index + " is of " + entry.identity() + ", this replica of " + identity);

@@ -2,6 +2,7 @@ package io.skerry.metadata.raft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
+import io.skerry.metadata.codec.LogEntryCodec;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -9,14 +10,21 @@ import java.util.function.Consumer;
 /// One entry on its way through the log: decided when it is applied here, or when nothing is known
 /// of it any more.
 final class Proposal implements Closure {
+  private final LogEntryCodec.Entry entry;
   private final Consumer<Result> decided;
   private final CountDownLatch done = new CountDownLatch(1);
   private volatile long index;
   private volatile boolean applied;
 
   /// @param decided called by the thread that applies, which must not wait
-  Proposal(Consumer<Result> decided) {
+  Proposal(LogEntryCodec.Entry entry, Consumer<Result> decided) {
+    this.entry = entry;
     this.decided = decided;
+  }
+
+  /// What was encoded: callers need not wait while the leader decodes it again.
+  LogEntryCodec.Entry entry() {
+    return entry;
   }
 
   /// @param index of the entry; meaningful only if the status is OK

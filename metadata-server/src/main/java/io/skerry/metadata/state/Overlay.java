@@ -205,7 +205,7 @@ public final class Overlay implements StateReader {
     List<RowKey<Inode>> ways = new ArrayList<>();
     for (Map.Entry<RowKey<?>, Optional<Row>> entry : changed(Table.INODE).entrySet()) {
       Optional<Inode> now = entry.getValue().map(Inode.class::cast);
-      if (now.isEmpty() || now.get().directory()) {
+      if (now.isEmpty() || (now.get().directory() && !born(now.get()))) {
         @SuppressWarnings("unchecked") // a key of the table of inodes
         RowKey<Inode> key = (RowKey<Inode>) entry.getKey();
         Optional<Inode> before = below.get(key).filter(Inode::directory).map(Inode::asWay);
@@ -215,6 +215,14 @@ public final class Overlay implements StateReader {
       }
     }
     return ways;
+  }
+
+  /// Numbers of inodes grow, so the counter says it without a search for a row that is not there.
+  private boolean born(Inode inode) {
+    return below
+        .get(Counter.key(Counter.Kind.INODE, inode.namespace()))
+        .filter(counter -> counter.last() < inode.id().value())
+        .isPresent();
   }
 
   /// Every change: ranges first, then in key order, one for each key.

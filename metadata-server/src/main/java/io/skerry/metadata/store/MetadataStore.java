@@ -2,8 +2,6 @@ package io.skerry.metadata.store;
 
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
-import io.skerry.metadata.codec.RowCodec;
-import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -92,31 +90,18 @@ public final class MetadataStore implements AutoCloseable {
       write();
     }
     Sight sight = current;
-    sight.database().rows().begin(index);
+    OutcomeBounds outcomes = sight.database().outcomes();
     for (EncodedChange change : changes) {
-      take(sight, index, change);
+      if (!change.range()) {
+        boolean unstored =
+            change.table() == Table.OUTCOME && !change.delete() && outcomes.raise(change.key());
+        sight.recent().add(index, change, unstored);
+      }
     }
     if (ranges.isEmpty()) {
       sight.show(index);
     } else {
       write(index, ranges); // only the database knows what lies in them
-    }
-  }
-
-  private static void take(Sight sight, long index, EncodedChange change) {
-    Database database = sight.database();
-    RowKey<?> row = new RowKey<>(change.table(), change.key());
-    byte[] key = StoreView.Keys.of(change.table(), change.key());
-    if (change.delete()) {
-      database.rows().remove(row);
-      if (!change.range()) {
-        sight.recent().add(index, key, null, /* unstored= */ false);
-      }
-    } else {
-      byte[] value = RowCodec.stored(index, change.body());
-      database.rows().put(row, value);
-      boolean unstored = change.table() == Table.OUTCOME && database.outcomes().raise(change.key());
-      sight.recent().add(index, key, value, unstored);
     }
   }
 
@@ -146,7 +131,7 @@ public final class MetadataStore implements AutoCloseable {
             StoreView.Keys.of(range.table(), range.key()),
             StoreView.Keys.of(range.table(), range.body()));
       }
-      current.recent().addTo(batch, index);
+      current.recent().addTo(batch, database.rows(), index);
       database.rocks().write(writeOptions, batch);
     } catch (RocksDBException e) {
       throw new StoreFailedException(

@@ -1,8 +1,22 @@
 package io.skerry.metadata.store;
 
+import io.skerry.metadata.codec.EncodedChange;
+import io.skerry.metadata.codec.RowCodec;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -10,8 +24,8 @@ import org.rocksdb.WriteBatch;
 
 /// What entries have changed since the database was written last, as of each of them (ADR 0109).
 /// Directories, sessions and counters change with every entry, and outcomes come and go: the
-/// database gets only what is left of that. One thread adds, any may read. Keys and values are the
-/// database's.
+/// database gets only what is left of that. One thread adds, any may read. Keys are put in order by
+/// who scans their table, so an entry is applied without comparing any.
 final class RecentRows {
   /// Some thousand changes: writing them takes a few milliseconds.
   static final int BYTES_MAX = 1 << 20;
@@ -19,19 +33,65 @@ final class RecentRows {
   /// What a change takes beside its key and value.
   private static final int CHANGE_BYTES = 100;
 
-  private final ConcurrentSkipListMap<byte[], Version> rows =
-      new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+  private final Map<RowKey<?>, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<Table, Order> orders = new EnumMap<>(Table.class);
   private long bytes;
 
+  RecentRows() {
+    for (Table table : Table.values()) {
+      orders.put(table, new Order());
+    }
+  }
+
   /// A row as one entry has left it.
-  ///
-  /// @param value null: it is deleted
-  /// @param unstored whether the database is known not to have the key
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not changed
-  record Version(
-      long index, byte[] key, byte @Nullable [] value, boolean unstored, @Nullable Version before) {
-    private @Nullable Version at(long view) {
-      Version version = this;
+  static final class Version {
+    private final long index;
+    private final EncodedChange change;
+    private final @Nullable Version before;
+
+    /// Without a lock: rows are immutable, and who misses it decodes it again.
+    private @Nullable Row row;
+
+    private Version(long index, EncodedChange change, @Nullable Version before) {
+      this.index = index;
+      this.change = change;
+      this.before = before;
+      this.row = change.row();
+    }
+
+    /// In its table.
+    byte[] key() {
+      return change.key();
+    }
+
+    /// Empty if it is deleted.
+    Optional<Row> row() {
+      Row known = row;
+      if (known == null && !change.delete()) {
+        known = RowCodec.decode(change.table(), change.body());
+        row = known;
+      }
+      return Optional.ofNullable(known);
+    }
+  }
+
+  /// The versions of one row.
+  private static final class Slot {
+    private final RowKey<?> key;
+
+    /// Whether the database is known not to have the key.
+    private final boolean unstored;
+
+    private volatile Version newest;
+
+    Slot(RowKey<?> key, boolean unstored, Version first) {
+      this.key = key;
+      this.unstored = unstored;
+      this.newest = first;
+    }
+
+    @Nullable Version at(long view) {
+      Version version = newest;
       while (version != null && version.index > view) {
         version = version.before;
       }
@@ -39,16 +99,45 @@ final class RecentRows {
     }
   }
 
+  /// The slots of one table.
+  private static final class Order {
+    /// As they came, which is in sorted runs. Of the thread that adds.
+    private final List<Slot> all = new ArrayList<>();
+
+    private final Queue<Slot> unsorted = new ConcurrentLinkedQueue<>();
+    private final ConcurrentSkipListMap<byte[], Slot> sorted =
+        new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+    /// Under the lock, so that nobody goes on while a slot is in neither of the two.
+    synchronized Iterator<Slot> from(byte[] key) {
+      for (Slot slot = unsorted.poll(); slot != null; slot = unsorted.poll()) {
+        sorted.put(slot.key.bytes(), slot);
+      }
+      return sorted.tailMap(key).values().iterator();
+    }
+  }
+
   /// Views of lower indexes do not see it.
   ///
-  /// @param value null deletes
+  /// @param change of one row
   /// @param unstored whether the database is known not to have the key
-  void add(long index, byte[] key, byte @Nullable [] value, boolean unstored) {
-    bytes += CHANGE_BYTES + key.length + (value == null ? 0 : value.length);
-    rows.compute(
-        key,
-        (_, before) ->
-            new Version(index, key, value, before == null ? unstored : before.unstored, before));
+  void add(long index, EncodedChange change, boolean unstored) {
+    bytes += CHANGE_BYTES + change.key().length + change.body().length;
+    RowKey<?> key = new RowKey<>(change.table(), change.key());
+    Slot slot = slots.get(key);
+    if (slot != null) {
+      slot.newest = new Version(index, change, slot.newest);
+      return;
+    }
+    slot = new Slot(key, unstored, new Version(index, change, null));
+    slots.put(key, slot);
+    Order order = order(key.table());
+    order.all.add(slot);
+    order.unsorted.add(slot);
+  }
+
+  private Order order(Table table) {
+    return Objects.requireNonNull(orders.get(table));
   }
 
   /// Whether it is time to write them.
@@ -57,36 +146,36 @@ final class RecentRows {
   }
 
   /// The last change of a key that a view shows; null if it shows what the database has.
-  @Nullable Version get(byte[] key, long view) {
-    Version last = rows.get(key);
-    return last == null ? null : last.at(view);
+  @Nullable Version get(RowKey<?> key, long view) {
+    Slot slot = slots.get(key);
+    return slot == null ? null : slot.at(view);
   }
 
-  /// The same for all keys from one up to another, which is left out.
-  Changes between(byte[] from, byte[] end, long view) {
-    return new Changes(rows.tailMap(from).entrySet().iterator(), end, view);
+  /// The same for all keys of a range.
+  Changes in(RowRange<?> range, long view) {
+    return new Changes(order(range.table()).from(range.from()), range, view);
   }
 
   /// In the order of their keys.
   static final class Changes {
-    private final Iterator<Map.Entry<byte[], Version>> rest;
-    private final byte[] end;
+    private final Iterator<Slot> rest;
+    private final RowRange<?> range;
     private final long view;
 
-    private Changes(Iterator<Map.Entry<byte[], Version>> rest, byte[] end, long view) {
+    private Changes(Iterator<Slot> rest, RowRange<?> range, long view) {
       this.rest = rest;
-      this.end = end;
+      this.range = range;
       this.view = view;
     }
 
     /// Null at the end.
     @Nullable Version next() {
       while (rest.hasNext()) {
-        Version last = rest.next().getValue();
-        if (Arrays.compareUnsigned(last.key, end) >= 0) {
+        Slot slot = rest.next();
+        if (!range.contains(slot.key.bytes())) {
           return null;
         }
-        Version shown = last.at(view);
+        Version shown = slot.at(view);
         if (shown != null) {
           return shown;
         }
@@ -96,14 +185,21 @@ final class RecentRows {
   }
 
   /// Adds what is left of all changes up to an entry, in the order of keys, which the database
-  /// takes fastest.
-  void addTo(WriteBatch batch, long index) throws RocksDBException {
-    for (Version newest : rows.values()) {
-      Version last = newest.at(index);
-      if (last != null && last.value != null) {
-        batch.put(last.key, last.value);
-      } else if (last != null && !last.unstored) {
-        batch.delete(last.key);
+  /// takes fastest, and tells its cache. By the thread that adds.
+  void addTo(WriteBatch batch, RowCache cache, long index) throws RocksDBException {
+    cache.begin(index);
+    for (Order order : orders.values()) {
+      order.all.sort((one, other) -> one.key.compareTo(other.key));
+      for (Slot slot : order.all) {
+        Version last = slot.at(index);
+        if (last != null && !last.change.delete()) {
+          byte[] value = RowCodec.stored(last.index, last.change.body());
+          cache.put(slot.key, value);
+          batch.put(StoreView.Keys.of(slot.key), value);
+        } else if (last != null && !slot.unstored) {
+          cache.remove(slot.key);
+          batch.delete(StoreView.Keys.of(slot.key));
+        }
       }
     }
   }

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What was read lately of one database, decoded: a path is walked through the same few rows again
 /// and again, and each costs RocksDB several microseconds; a name is looked for before it is made.
-/// What is here has not changed from its own index to now: whoever changes a row changes it here
-/// first, so any view may have it that is not older.
+/// What is here has not changed in the database from its own index to now: whoever writes a row
+/// changes it here first, so any view may have it that is not older and knows no [RecentRows] of
+/// it.
 ///
 /// What must never happen is that a reader puts in what it read before a change and the change does
 /// not see it. So a change first says its index, then changes rows here; and a reader puts a row
@@ -116,7 +117,7 @@ final class RowCache {
     return admitting.get() == 0 && !SHARED.asMap().containsKey(place);
   }
 
-  /// Rows are about to change with the entry of this index; each is then changed here.
+  /// Rows of entries up to this index are about to be written; each is then changed here.
   void begin(long index) {
     changing = index;
   }

@@ -45,21 +45,21 @@ public final class StoreView implements StateReader, AutoCloseable {
     if (key.table() == Table.OUTCOME && database.outcomes().excludes(key.bytes())) {
       return Optional.empty();
     }
+    RecentRows.Version changed = sight.recent().get(key, index);
+    if (changed != null) {
+      return (Optional<R>) changed.row();
+    }
     if (!RowCache.keeps(key.table())) {
-      return decoded(key, value(key));
+      return decoded(key, stored(key));
     }
     RowCache rows = database.rows();
-    return rows.get(key, index())
-        .orElseGet(() -> rows.decode(key, value(key), index()))
-        .row()
-        .map(row -> (R) row);
+    return (Optional<R>)
+        rows.get(key, index).orElseGet(() -> rows.decode(key, stored(key), index)).row();
   }
 
-  private byte @Nullable [] value(RowKey<?> key) {
-    byte[] whole = Keys.of(key.table(), key.bytes());
-    RecentRows.Version changed = sight.recent().get(whole, index);
+  private byte @Nullable [] stored(RowKey<?> key) {
     try {
-      return changed == null ? database.rocks().get(sight.options(), whole) : changed.value();
+      return database.rocks().get(sight.options(), Keys.of(key));
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -67,13 +67,14 @@ public final class StoreView implements StateReader, AutoCloseable {
 
   /// One question to the database for all of them, which costs it less than one for each.
   @Override
+  @SuppressWarnings("unchecked")
   public <R extends Row> List<Optional<R>> getAll(List<RowKey<R>> keys) {
     checkOpen();
     if (keys.isEmpty()) {
       return List.of(); // RocksDB asserts that it is asked for something
     }
     List<byte[]> asked = new ArrayList<>(keys.size());
-    keys.forEach(key -> asked.add(Keys.of(key.table(), key.bytes())));
+    keys.forEach(key -> asked.add(Keys.of(key)));
     List<byte @Nullable []> values;
     try {
       values = Neighbours.values(database.rocks(), sight.options(), asked);
@@ -82,8 +83,8 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
     List<Optional<R>> rows = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      RecentRows.Version changed = sight.recent().get(asked.get(i), index);
-      rows.add(decoded(keys.get(i), changed == null ? values.get(i) : changed.value()));
+      RecentRows.Version changed = sight.recent().get(keys.get(i), index);
+      rows.add(changed == null ? decoded(keys.get(i), values.get(i)) : (Optional<R>) changed.row());
     }
     return rows;
   }
@@ -108,11 +109,7 @@ public final class StoreView implements StateReader, AutoCloseable {
             new ReadOptions().setSnapshot(sight.snapshot()).setIterateUpperBound(end);
         RocksIterator iterator = database.rocks().newIterator(bounded)) {
       iterator.seek(from);
-      merge(
-          iterator,
-          sight.recent().between(from, behind, index),
-          limit,
-          value -> rows.add((R) RowCodec.decodeStored(range.table(), value)));
+      merge(iterator, range, limit, row -> rows.add((R) row));
       iterator.status();
       if (range.table() == Table.DENTRY && range.prefix().length > 0) {
         database.tombstones().scanned(from, behind, rows.size(), began);
@@ -123,22 +120,22 @@ public final class StoreView implements StateReader, AutoCloseable {
     return rows;
   }
 
-  /// Gives so many values in the order of their keys; a change hides what is stored.
-  private static void merge(
-      RocksIterator stored, RecentRows.Changes changes, int limit, Consumer<byte[]> values) {
+  /// Gives so many rows in the order of their keys; a change hides what is stored.
+  private void merge(RocksIterator stored, RowRange<?> range, int limit, Consumer<Row> rows) {
+    RecentRows.Changes changes = sight.recent().in(range, index);
     RecentRows.Version changed = changes.next();
     int wanted = limit;
     while (wanted > 0 && (changed != null || stored.isValid())) {
       int order = changed == null ? 1 : order(changed.key(), stored);
-      byte[] value;
+      Optional<Row> row;
       if (changed == null || order > 0) {
-        value = stored.value();
+        row = Optional.of(RowCodec.decodeStored(range.table(), stored.value()));
       } else {
-        value = changed.value();
+        row = changed.row();
         changed = changes.next();
       }
-      if (value != null) {
-        values.accept(value);
+      if (row.isPresent()) {
+        rows.accept(row.get());
         wanted--;
       }
       if (order >= 0 && wanted > 0) {
@@ -148,7 +145,11 @@ public final class StoreView implements StateReader, AutoCloseable {
   }
 
   private static int order(byte[] key, RocksIterator stored) {
-    return stored.isValid() ? Arrays.compareUnsigned(key, stored.key()) : -1;
+    if (!stored.isValid()) {
+      return -1;
+    }
+    byte[] whole = stored.key();
+    return Arrays.compareUnsigned(key, 0, key.length, whole, 1, whole.length);
   }
 
   @Override
@@ -172,6 +173,10 @@ public final class StoreView implements StateReader, AutoCloseable {
   /// Keys in the one key space of the database: the table's number in front.
   static final class Keys {
     private Keys() {}
+
+    static byte[] of(RowKey<?> key) {
+      return of(key.table(), key.bytes());
+    }
 
     static byte[] of(Table table, byte[] key) {
       byte[] whole = new byte[1 + key.length];

@@ -221,6 +221,7 @@ public final class DelegationTable {
 
   /// The changes of one batch, from their execution until they are applied.
   public synchronized Flight flight() {
+    changes.sweep(nanoClock.getAsLong());
     return new Flight(this, epoch);
   }
 
@@ -254,11 +255,7 @@ public final class DelegationTable {
   }
 
   private void takeOff(Flight flight, Set<Subject> subjects) {
-    for (Subject subject : subjects) {
-      if (flight.subjects.add(subject)) {
-        changes.begins(subject);
-      }
-    }
+    subjects.forEach(subject -> flight.traces.add(changes.begins(subject)));
   }
 
   private Map<Lease, Set<Subject>> holders(
@@ -318,7 +315,7 @@ public final class DelegationTable {
       return;
     }
     long now = nanoClock.getAsLong();
-    flight.subjects.forEach(subject -> changes.ends(subject, now));
+    flight.traces.forEach(trace -> trace.ends(now));
     if (flight.unseen) {
       unseenFlights--;
       changes.forget(now);

@@ -5,15 +5,15 @@ import io.skerry.metadata.command.Gate;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.Overlay;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// One batch on its way, from the execution of its commands until it is applied or given up: what
 /// it changes is granted to nobody. Used by the thread that executes.
 public final class Flight implements Gate {
   final long epoch;
-  final Set<Subject> subjects = new HashSet<>();
+  final List<RecentChanges.Trace> traces = new ArrayList<>();
 
   /// Whether it has changes that nobody wrote down, since nobody could hold anything.
   boolean unseen;

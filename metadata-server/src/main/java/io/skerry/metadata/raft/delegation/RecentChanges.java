@@ -1,8 +1,6 @@
 package io.skerry.metadata.raft.delegation;
 
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -17,60 +15,74 @@ final class RecentChanges {
   private static final long PARTIAL_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final long restNanos;
-  private final Map<Subject, Integer> inFlight = new HashMap<>();
-  private final LinkedHashMap<Subject, Long> changed = new LinkedHashMap<>();
+  private final Map<Subject, Trace> traces = new HashMap<>();
 
   /// Of anything before this moment nothing is known.
   private long knownSinceNanos;
 
+  private long sweptNanos;
+
+  /// What is known of one subject. It stays as long as a change is in flight, and that holds it, so
+  /// that its end looks nothing up.
+  static final class Trace {
+    private int inFlight;
+    private long changedNanos;
+
+    /// Once for each beginning.
+    void ends(long nowNanos) {
+      inFlight--;
+      changedNanos = nowNanos;
+    }
+  }
+
   RecentChanges(long restNanos, long nowNanos) {
     this.restNanos = restNanos;
     this.knownSinceNanos = nowNanos;
+    this.sweptNanos = nowNanos;
   }
 
   /// Forgets everything; what was read before now counts as out of date.
   void restart(long nowNanos) {
-    inFlight.clear();
-    forget(nowNanos);
+    traces.clear();
+    knownSinceNanos = nowNanos;
   }
 
   /// The same for what has been done; what is in flight stays known.
   void forget(long nowNanos) {
-    changed.clear();
+    traces.values().removeIf(trace -> trace.inFlight == 0);
     knownSinceNanos = nowNanos;
   }
 
-  void begins(Subject subject) {
-    inFlight.merge(subject, 1, Integer::sum);
+  Trace begins(Subject subject) {
+    Trace trace = trace(subject);
+    trace.inFlight++;
+    return trace;
+  }
+
+  private Trace trace(Subject subject) {
+    return traces.computeIfAbsent(subject, _ -> new Trace());
   }
 
   boolean inFlight(Subject subject) {
-    return inFlight.containsKey(subject);
-  }
-
-  void ends(Subject subject, long nowNanos) {
-    inFlight.computeIfPresent(subject, (same, count) -> count == 1 ? null : count - 1);
-    touch(subject, nowNanos);
+    Trace trace = traces.get(subject);
+    return trace != null && trace.inFlight > 0;
   }
 
   /// Lets the command that has waited for it come before the next grant.
   void givenBack(Subject subject, long nowNanos) {
-    touch(subject, nowNanos);
-    if (subject.siblings()) {
-      changed.put(subject, nowNanos + PARTIAL_REST_NANOS); // they need no rest otherwise
-    }
+    // Siblings need no rest otherwise.
+    trace(subject).changedNanos = subject.siblings() ? nowNanos + PARTIAL_REST_NANOS : nowNanos;
   }
 
-  /// Counts as changed now.
-  private void touch(Subject subject, long nowNanos) {
-    changed.remove(subject);
-    changed.put(subject, nowNanos);
-    Iterator<Long> oldest = changed.values().iterator();
-    while (oldest.hasNext() && nowNanos - oldest.next() >= restNanos) {
-      oldest.remove();
+  /// Now and then drops what has rested, and everything if too much is left.
+  void sweep(long nowNanos) {
+    if (nowNanos - sweptNanos < restNanos && traces.size() <= INODES_MAX) {
+      return;
     }
-    if (changed.size() > INODES_MAX) {
-      forget(nowNanos);
+    sweptNanos = nowNanos;
+    traces.values().removeIf(it -> it.inFlight == 0 && nowNanos - it.changedNanos >= restNanos);
+    if (traces.size() > INODES_MAX - INODES_MAX / 4) {
+      forget(nowNanos); // else the next sweep would come at once
     }
   }
 
@@ -84,15 +96,12 @@ final class RecentChanges {
   }
 
   private boolean busy(Subject subject, long readNanos, long nowNanos) {
-    if (inFlight.containsKey(subject)) {
-      return true;
-    }
-    Long at = changed.get(subject);
-    if (at == null) {
-      return false;
+    Trace trace = traces.get(subject);
+    if (trace == null || trace.inFlight > 0) {
+      return trace != null;
     }
     // Who asks for all names is mostly the one who adds to them, and asks seldom.
     long rest = subject.siblings() ? 0 : subject.partial() ? PARTIAL_REST_NANOS : restNanos;
-    return nowNanos - at < rest || at - readNanos >= 0;
+    return nowNanos - trace.changedNanos < rest || trace.changedNanos - readNanos >= 0;
   }
 }
