@@ -43,6 +43,12 @@ public final class RootDirectory {
     }
   }
 
+  /// Whether `current` need not read them.
+  public boolean ready() {
+    RootRows rows = cached;
+    return rows != null && rows.index() == root.appliedIndex();
+  }
+
   /// The rows as of now: asks the majority first. Waits.
   public RootRows confirmed() throws InterruptedException, ExecutionException, TimeoutException {
     try (View view = root.linearizableView().get(READ_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -20,6 +20,11 @@ record AppliedView(StoreView rows) implements View {
   }
 
   @Override
+  public <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
+    return rows.fromMemory(key);
+  }
+
+  @Override
   public <R extends Row> List<Optional<R>> getAll(List<RowKey<R>> keys) {
     return rows.getAll(keys);
   }

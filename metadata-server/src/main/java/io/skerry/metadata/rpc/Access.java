@@ -180,6 +180,9 @@ public final class Access {
   /// @param staleness how old it may be, if any age is allowed
   Place place(String name, Optional<Duration> staleness) {
     Scopes.requireNamespace(name);
+    if (!directory.ready()) {
+      Glance.notHere();
+    }
     Namespace namespace =
         find(rows -> rows.namespace(name))
             .orElseThrow(() -> new Failure(ErrorCode.NOT_FOUND, "no namespace \"" + name + "\""));

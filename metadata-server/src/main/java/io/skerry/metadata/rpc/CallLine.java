@@ -35,6 +35,7 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
 
   private final ServerCall<CallBatch, AnswerBatch> stream;
   private final CallLines lines;
+  private final Glance glance = new Glance();
   private final Queue<CallAnswer> answers = new ConcurrentLinkedQueue<>();
   private final Queue<Arrived> waiting = new ConcurrentLinkedQueue<>();
 
@@ -83,9 +84,14 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
             giveBack.run();
           }
         };
+    boolean alone = waiting.isEmpty();
     batch.getCallsList().forEach(call -> waiting.add(new Arrived(call, answered)));
     answered.run(); // there may be none
-    beginLater();
+    if (alone && glance.takes(batch)) {
+      glance.run(this::begin);
+    } else {
+      beginLater();
+    }
     paused.set(true);
     more();
   }

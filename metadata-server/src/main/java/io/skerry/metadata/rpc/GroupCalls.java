@@ -113,7 +113,7 @@ public final class GroupCalls {
     if (!MayWait.allowed()) {
       Optional<View> now =
           staleness.isPresent() ? replica.recentView(staleness.get()) : replica.leasedView();
-      return answer(now.orElseThrow(MayWait.Elsewhere::new), query);
+      return answer(Glance.of(now.orElseThrow(MayWait.Elsewhere::new)), query);
     }
     return await(later(replica, query, readers), replica);
   }

@@ -61,6 +61,7 @@ final class Database {
   private final Tombstones tombstones;
   private final OutcomeBounds outcomes;
   private final RowCache rows = new RowCache();
+  private final YoungNames names = new YoungNames();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
 
@@ -116,6 +117,10 @@ final class Database {
   /// Rows of it that were read lately.
   RowCache rows() {
     return rows;
+  }
+
+  YoungNames names() {
+    return names;
   }
 
   OutcomeBounds outcomes() {

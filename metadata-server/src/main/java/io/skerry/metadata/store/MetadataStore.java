@@ -98,6 +98,7 @@ public final class MetadataStore implements AutoCloseable {
         sight.recent().add(index, change, unstored);
       }
     }
+    sight.database().names().add(changes);
     if (ranges.isEmpty()) {
       sight.show(index);
     } else {

@@ -2,6 +2,7 @@ package io.skerry.metadata.store;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.Snapshot;
 
 /// One RocksDB snapshot and what entries have changed since, shared by all views that are taken
@@ -10,6 +11,7 @@ final class Sight {
   private final Database database;
   private final Snapshot snapshot;
   private final ReadOptions options;
+  private final ReadOptions inMemory;
   private final RecentRows recent = new RecentRows();
   private final long storedIndex;
   private final AtomicInteger references = new AtomicInteger(1);
@@ -22,6 +24,7 @@ final class Sight {
     this.database = database;
     this.snapshot = database.rocks().getSnapshot();
     this.options = new ReadOptions().setSnapshot(snapshot);
+    this.inMemory = new ReadOptions(options).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     this.storedIndex = storedIndex;
     this.index = storedIndex;
   }
@@ -36,6 +39,11 @@ final class Sight {
 
   ReadOptions options() {
     return options;
+  }
+
+  /// With these a read fails that needs the disk.
+  ReadOptions inMemory() {
+    return inMemory;
   }
 
   RecentRows recent() {
@@ -72,6 +80,7 @@ final class Sight {
   void release() {
     if (references.decrementAndGet() == 0) {
       options.close();
+      inMemory.close();
       database.rocks().releaseSnapshot(snapshot);
       snapshot.close();
       database.release();

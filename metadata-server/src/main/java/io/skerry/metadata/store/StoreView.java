@@ -39,8 +39,26 @@ public final class StoreView implements StateReader, AutoCloseable {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a key of R names rows of type R only
   public <R extends Row> Optional<R> get(RowKey<R> key) {
+    try {
+      return get(key, sight.options());
+    } catch (RocksDBException e) {
+      throw failed(e);
+    }
+  }
+
+  /// The same, if that is known without the disk.
+  public <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
+    try {
+      return Optional.of(get(key, sight.inMemory()));
+    } catch (RocksDBException e) {
+      return Optional.empty(); // if it is worse than that, who asks the disk hears of it
+    }
+  }
+
+  @SuppressWarnings("unchecked") // a key of R names rows of type R only
+  private <R extends Row> Optional<R> get(RowKey<R> key, ReadOptions options)
+      throws RocksDBException {
     checkOpen();
     if (key.table() == Table.OUTCOME && database.outcomes().excludes(key.bytes())) {
       return Optional.empty();
@@ -50,19 +68,17 @@ public final class StoreView implements StateReader, AutoCloseable {
       return (Optional<R>) changed.row();
     }
     if (!RowCache.keeps(key.table())) {
-      return decoded(key, stored(key));
+      return decoded(key, database.rocks().get(options, Keys.of(key)));
     }
-    RowCache rows = database.rows();
-    return (Optional<R>)
-        rows.get(key, index).orElseGet(() -> rows.decode(key, stored(key), index)).row();
-  }
-
-  private byte @Nullable [] stored(RowKey<?> key) {
-    try {
-      return database.rocks().get(sight.options(), Keys.of(key));
-    } catch (RocksDBException e) {
-      throw failed(e);
+    Optional<RowCache.Kept> kept = database.rows().get(key, index);
+    if (kept.isPresent()) {
+      return (Optional<R>) kept.get().row();
     }
+    if (database.names().excludes(key)) {
+      return Optional.empty();
+    }
+    byte[] value = database.rocks().get(options, Keys.of(key));
+    return (Optional<R>) database.rows().decode(key, value, index).row();
   }
 
   /// One question to the database for all of them, which costs it less than one for each.

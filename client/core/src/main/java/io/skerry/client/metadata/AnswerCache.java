@@ -201,53 +201,54 @@ final class AnswerCache {
   /// Before this client changes a file: forgets what that makes void, as far as it can be told
   /// here. What is missed the service asks back.
   Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
-    FileRef file = path.reference();
     // What comes between these looks and the lock is missed.
-    List<Kept> about = kept(Questions.about(file));
+    List<Kept> about = answers.about(Questions.topic(path));
     Optional<Long> there = inode(about);
     if (kind == OwnChange.Kind.ADDING && there.isPresent()) {
-      return Foreseen.newBuilder().setDelegationLease(lease.number()).build(); // it will be refused
+      return Foreseen.getDefaultInstance(); // it will be refused
+    }
+    List<Kept> above =
+        kind == OwnChange.Kind.ATTRIBUTES || path.names().isEmpty()
+            ? List.of()
+            : answers.about(Questions.topic(path.parent()));
+    if (about.isEmpty() && above.isEmpty()) {
+      return Foreseen.getDefaultInstance();
     }
     Set<Long> touched = new HashSet<>();
     there.ifPresent(touched::add);
-    if (kind != OwnChange.Kind.ATTRIBUTES && file.getNamesCount() > 0) {
-      inode(kept(Questions.about(path.parent().reference()))).ifPresent(touched::add);
-    }
+    inode(above).ifPresent(touched::add);
     Optional<Message> beside =
-        kind == OwnChange.Kind.ADDING ? Questions.siblings(file) : Optional.empty();
+        kind == OwnChange.Kind.ADDING ? Questions.siblings(path.reference()) : Optional.empty();
     synchronized (this) {
       Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease.number());
       long now = nanoClock.getAsLong();
       Optional<Siblings> known = siblings(beside, now);
-      if (known.isPresent() && own.making(known.get().getDirectory(), Questions.name(file), now)) {
+      if (known.isPresent() && own.making(known.get().getDirectory(), new Name(path.name()), now)) {
         foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
       }
       touched.forEach(answers::removeAll);
       // The mark of its name is among these. What else is forgotten goes with the renewals.
       for (Kept kept : about) {
-        touched.addAll(kept.marks());
-        answers.remove(kept);
+        if (!(kept.answer() instanceof Siblings)) {
+          touched.addAll(kept.marks());
+          answers.remove(kept);
+        }
       }
       return foreseen.addAllReturned(told(answers.marks().takeForgotten(touched))).build();
     }
   }
 
-  private List<Kept> kept(List<Message> questions) {
-    List<Kept> kept = new ArrayList<>();
-    for (Message question : questions) {
-      answers.get(question).ifPresent(kept::add);
-    }
-    return kept;
-  }
-
-  private static Optional<Long> inode(List<Kept> kept) {
-    for (Kept one : kept) {
-      Optional<Long> inode = Questions.inode(one.answer());
-      if (inode.isPresent()) {
+  /// What has a name; failing that, what it leads to.
+  private static Optional<Long> inode(List<Kept> about) {
+    Optional<Long> followed = Optional.empty();
+    for (Kept kept : about) {
+      Optional<Long> inode = Questions.inode(kept.answer());
+      if (inode.isPresent() && !Questions.follows(kept.question())) {
         return inode;
       }
+      followed = followed.isPresent() ? followed : inode;
     }
-    return Optional.empty();
+    return followed;
   }
 
   /// The service has decided about a change that was foreseen.

@@ -133,6 +133,11 @@ public record Cacheable<Q extends Message, R extends Message>(
           reply -> false,
           (request, reply) -> List.of());
 
+  /// Whether it is [#PLACE], which alone asks in its way.
+  boolean place() {
+    return under.equals(PLACE.under);
+  }
+
   /// A page says of each of its entries what a stat of it would; of a symbolic link only to who
   /// does not follow it.
   private static List<Part> entries(ListRequest request, ListReply reply) {

@@ -24,7 +24,7 @@ public final class CloneCalls {
     StatReply reply =
         calls.mutate(
             source,
-            source + " -> " + target,
+            () -> source + " -> " + target,
             NamespaceServiceGrpc.getCloneFileMethod(),
             id ->
                 CloneFileRequest.newBuilder()
@@ -41,7 +41,7 @@ public final class CloneCalls {
     CloneTreeReply reply =
         calls.mutate(
             source,
-            source + " -> " + target,
+            () -> source + " -> " + target,
             NamespaceServiceGrpc.getCloneTreeMethod(),
             id ->
                 CloneTreeRequest.newBuilder()
@@ -66,7 +66,7 @@ public final class CloneCalls {
     StatReply reply =
         calls.mutate(
             target,
-            source + " -> " + target,
+            () -> source + " -> " + target,
             NamespaceServiceGrpc.getCloneRangeMethod(),
             id ->
                 CloneRangeRequest.newBuilder()

@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,7 +134,7 @@ public final class Delegations implements AutoCloseable {
   private static <Q extends Message> Q under(
       Scope scope, Cacheable<Q, ?> kind, Q question, long lease) {
     Q message = kind.under().apply(question, lease);
-    if (kind.equals(Cacheable.PLACE)
+    if (kind.place()
         && message instanceof StatRequest stat
         && !scope.cache().knowsSiblings(stat.getFile())
         && Questions.siblings(stat.getFile())
@@ -146,9 +147,7 @@ public final class Delegations implements AutoCloseable {
 
   /// What the place of a directory is kept under, for who is content with that.
   private static Optional<Message> place(Cacheable<?, ?> kind, Message question) {
-    return kind.equals(Cacheable.PLACE)
-        ? Optional.of(((StatRequest) question).getFile())
-        : Optional.empty();
+    return kind.place() ? Optional.of(((StatRequest) question).getFile()) : Optional.empty();
   }
 
   /// Whether no answer is older than its question.
@@ -178,9 +177,9 @@ public final class Delegations implements AutoCloseable {
       return Optional.empty();
     }
     Foreseen foreseen = scope.cache().foresee(path, kind.get());
-    List<Long> marks =
-        foreseen.getReturnedList().stream().flatMap(one -> one.getInodesList().stream()).toList();
-    if (!marks.isEmpty()) {
+    if (keeper.isPresent() && foreseen.getReturnedCount() > 0) {
+      List<Long> marks = new ArrayList<>();
+      foreseen.getReturnedList().forEach(one -> marks.addAll(one.getInodesList()));
       keeper.ifPresent(other -> other.forget(path.namespace(), marks));
     }
     return Optional.of(new OwnChange(scope.cache(), foreseen));

@@ -25,7 +25,10 @@ final class KeptAnswers {
   private static final long SHARE_MAX = 8;
 
   private final long bytesMax;
-  private final Map<Message, Kept> byQuestion = new ConcurrentHashMap<>();
+
+  /// By [Questions#topic(Message)]; the lists are immutable.
+  private final Map<Integer, List<Kept>> byTopic = new ConcurrentHashMap<>();
+
   private final Set<Kept> byAge = new LinkedHashSet<>();
   private final Marks<Kept> marks = new Marks<>();
   private long bytes;
@@ -42,6 +45,7 @@ final class KeptAnswers {
   /// One answer; equal to itself only.
   static final class Kept {
     private final Message question;
+    private final int topic;
     private final Message answer;
     private final Term term;
     private final long bytes;
@@ -52,11 +56,16 @@ final class KeptAnswers {
 
     private Kept(Message question, Message answer, Term term, int marks) {
       this.question = question;
+      this.topic = Questions.topic(question);
       this.answer = answer;
       this.term = term;
       long wire = (long) answer.getSerializedSize() + question.getSerializedSize();
       this.bytes = ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + MARK_BYTES * marks;
       this.hooks = new ArrayList<>(marks);
+    }
+
+    Message question() {
+      return question;
     }
 
     Message answer() {
@@ -69,23 +78,34 @@ final class KeptAnswers {
 
     /// What it hangs on.
     List<Long> marks() {
-      return hooks.stream().map(Marks.Hook::mark).toList();
+      List<Long> marks = new ArrayList<>(hooks.size());
+      hooks.forEach(hook -> marks.add(hook.mark()));
+      return marks;
     }
   }
 
   Optional<Kept> get(Message question) {
-    Kept kept = byQuestion.get(question);
-    if (kept != null && !kept.used) {
-      kept.used = true;
+    for (Kept kept : about(Questions.topic(question))) {
+      if (kept.question.equals(question)) {
+        if (!kept.used) {
+          kept.used = true;
+        }
+        return Optional.of(kept);
+      }
     }
-    return Optional.ofNullable(kept);
+    return Optional.empty();
+  }
+
+  /// The answers about one file and, seldom, about others.
+  List<Kept> about(int topic) {
+    return byTopic.getOrDefault(topic, List.of());
   }
 
   /// Keeps an answer in place of the last one, unless it is too large.
   ///
   /// @param on marks that it hangs on; none if it is not delegated
   void put(Message question, Message answer, List<Long> on, Term term) {
-    Optional.ofNullable(byQuestion.get(question)).ifPresent(this::remove);
+    get(question).ifPresent(this::remove);
     Kept kept = new Kept(question, answer, term, on.size());
     if (kept.bytes > bytesMax / SHARE_MAX) {
       return;
@@ -93,7 +113,9 @@ final class KeptAnswers {
     on.forEach(mark -> kept.hooks.add(marks.hang(mark, kept, term.grant())));
     makeRoom(kept.bytes);
     byAge.add(kept);
-    byQuestion.put(question, kept);
+    List<Kept> more = new ArrayList<>(about(kept.topic));
+    more.add(kept);
+    byTopic.put(kept.topic, List.copyOf(more));
     bytes += kept.bytes;
   }
 
@@ -113,7 +135,13 @@ final class KeptAnswers {
   /// Does nothing if it has gone already.
   void remove(Kept kept) {
     if (byAge.remove(kept)) {
-      byQuestion.remove(kept.question);
+      List<Kept> rest = new ArrayList<>(about(kept.topic));
+      rest.remove(kept);
+      if (rest.isEmpty()) {
+        byTopic.remove(kept.topic);
+      } else {
+        byTopic.put(kept.topic, List.copyOf(rest));
+      }
       bytes -= kept.bytes;
       kept.hooks.forEach(marks::release);
     }
@@ -137,7 +165,7 @@ final class KeptAnswers {
   }
 
   void clear() {
-    byQuestion.clear();
+    byTopic.clear();
     byAge.clear();
     marks.clear();
     bytes = 0;

@@ -123,7 +123,9 @@ final class Marks<T> {
             byGrant
                 .computeIfAbsent(last, grant -> Delegated.newBuilder().setNumber(grant))
                 .addInodes(mark));
-    return byGrant.values().stream().map(Delegated.Builder::build).toList();
+    List<Delegated> told = new ArrayList<>(byGrant.size());
+    byGrant.values().forEach(one -> told.add(one.build()));
+    return told;
   }
 
   void clear() {

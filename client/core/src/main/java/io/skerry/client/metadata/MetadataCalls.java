@@ -10,6 +10,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /// Queries and mutations about one path, with failures as users see them.
 public final class MetadataCalls {
@@ -89,7 +90,7 @@ public final class MetadataCalls {
   /// @param subject what a failure is about
   public <Q, R> R mutate(
       RemotePath path,
-      String subject,
+      Supplier<String> subject,
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request)
       throws SkerryException {
@@ -115,10 +116,10 @@ public final class MetadataCalls {
       RemotePath path, long inode, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, request, behalf);
-    return mutate(wanted, inode, path.toString());
+    return mutate(wanted, inode, path::toString);
   }
 
-  private <Q, R> R mutate(Mutation<Q, R> wanted, long inode, String subject)
+  private <Q, R> R mutate(Mutation<Q, R> wanted, long inode, Supplier<String> subject)
       throws SkerryException {
     try {
       Optional<HeldLocks.Use> locks = sessions.heldLocks().use(wanted.scope(), inode);
@@ -128,7 +129,7 @@ public final class MetadataCalls {
         locks.ifPresent(HeldLocks.Use::close);
       }
     } catch (CallFailedException e) {
-      throw e.about(subject);
+      throw e.about(subject.get());
     } finally {
       changed(wanted.scope());
     }
@@ -171,7 +172,7 @@ public final class MetadataCalls {
   public <Q, R> R mutate(
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
-    return mutate(path, path.toString(), method, request);
+    return mutate(path, path::toString, method, request);
   }
 
   /// States something about the client's session in a namespace, which is opened if there is none;

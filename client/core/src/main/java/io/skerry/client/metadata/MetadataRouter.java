@@ -199,14 +199,16 @@ public final class MetadataRouter {
 
   /// The likely leader first: as known here, as hinted, then whoever leads something else.
   private List<String> candidates(String scope) {
-    Set<String> ordered = new LinkedHashSet<>();
     String known = leaders.get(scope);
     if (known != null) {
-      ordered.add(known);
-    } else {
-      hints.leader(scope).filter(KnownServers::wellFormed).ifPresent(ordered::add);
-      ordered.addAll(leaders.values());
+      List<String> row = new ArrayList<>(servers.all());
+      row.remove(known);
+      row.add(0, known);
+      return row;
     }
+    Set<String> ordered = new LinkedHashSet<>();
+    hints.leader(scope).filter(KnownServers::wellFormed).ifPresent(ordered::add);
+    ordered.addAll(leaders.values());
     ordered.addAll(servers.all());
     return new ArrayList<>(ordered);
   }

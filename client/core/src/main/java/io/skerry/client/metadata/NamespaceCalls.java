@@ -148,7 +148,7 @@ public final class NamespaceCalls {
     StatReply reply =
         calls.mutate(
             existing,
-            link + " -> " + existing,
+            () -> link + " -> " + existing,
             NamespaceServiceGrpc.getMakeLinkMethod(),
             id ->
                 MakeLinkRequest.newBuilder()
@@ -192,7 +192,7 @@ public final class NamespaceCalls {
         request.setSource(source.reference()).setTarget(target.reference()).build();
     calls.mutate(
         source,
-        source + " -> " + target,
+        () -> source + " -> " + target,
         NamespaceServiceGrpc.getRenameMethod(),
         id -> template.toBuilder().setId(id).build());
   }

@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.OpenFileReply;
@@ -9,23 +10,60 @@ import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Under what answers about a file are kept.
 final class Questions {
+  /// 2^64 by the golden ratio (Knuth's multiplicative hashing).
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
   private Questions() {}
 
-  static Message stat(FileRef file) {
-    return StatRequest.newBuilder().setFile(file).build();
+  /// A hash that the usual questions about one file share: its attributes, its place, how it is
+  /// opened, which names it has. That of a message would do for none of them: paths such as t1/f20
+  /// and t2/f10 have the same.
+  static int topic(Message question) {
+    FileRef file = file(question);
+    return file == null
+        ? question.hashCode()
+        : topic(file.getBase(), file.getHandle(), file.getNamesList());
   }
 
-  /// The usual questions about a name, first those that do not follow a symbolic link.
-  static List<Message> about(FileRef file) {
-    FileRef followed = file.toBuilder().setFollow(true).build();
-    return List.of(
-        stat(file), file, stat(followed), OpenFileRequest.newBuilder().setFile(followed).build());
+  /// The same for the file at a path.
+  static int topic(RemotePath path) {
+    Optional<StartInode> start = path.start();
+    boolean handled = start.isPresent() && path.names().isEmpty();
+    return topic(
+        start.isPresent() ? start.get().inode() : 0,
+        handled ? start.get().handle() : ByteString.EMPTY,
+        path.names());
   }
 
-  /// The inode that the answer to one of these has found.
+  private static int topic(long base, ByteString handle, List<String> names) {
+    long hash = (base * GOLDEN + handle.hashCode()) * GOLDEN;
+    for (int i = 0; i < names.size(); i++) {
+      hash = (hash + names.get(i).hashCode()) * GOLDEN;
+    }
+    return (int) (hash >>> Integer.SIZE);
+  }
+
+  private static @Nullable FileRef file(Message question) {
+    if (question instanceof StatRequest stat) {
+      return stat.getFile();
+    }
+    if (question instanceof OpenFileRequest open) {
+      return open.getFromOffset() == 0 ? open.getFile() : null;
+    }
+    return question instanceof FileRef place ? place : null;
+  }
+
+  /// Whether it may be about what a symbolic link leads to.
+  static boolean follows(Message question) {
+    FileRef file = file(question);
+    return file == null || file.getFollow();
+  }
+
+  /// The inode that an answer has found.
   static Optional<Long> inode(Message answer) {
     if (answer instanceof OpenFileReply opened) {
       return Optional.of(opened.getAttributes().getInode());

@@ -2,7 +2,6 @@ package io.skerry.client.metadata;
 
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
-import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -20,9 +19,15 @@ final class Session {
   private final int group;
   private final int leaseMillis;
   private final Semaphore places = new Semaphore(OUTSTANDING_MAX);
-  private final TreeSet<Long> outstanding = new TreeSet<>();
+
+  /// Which numbers of the window have no answer, each at its remainder.
+  private final boolean[] outstanding = new boolean[WINDOW];
+
   private final LongSupplier nanoClock;
   private long last;
+
+  /// The oldest number without an answer; the next one if all have theirs.
+  private long oldest = 1;
 
   /// When a renewal that was answered was sent.
   private long renewedNanos;
@@ -57,7 +62,7 @@ final class Session {
 
   /// Whether nothing has been changed since a lease before that moment.
   synchronized boolean idle(long nanos) {
-    return outstanding.isEmpty() && nanos - usedNanos >= TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    return oldest > last && nanos - usedNanos >= TimeUnit.MILLISECONDS.toNanos(leaseMillis);
   }
 
   /// Whether it needs no renewal now.
@@ -105,19 +110,15 @@ final class Session {
       renewedNanos += Math.min(restNanos, nanoClock.getAsLong() - renewedNanos);
       restNanos = 0;
       last++;
-      outstanding.add(last);
-      return RequestId.newBuilder()
-          .setSession(id)
-          .setNumber(last)
-          .setAnsweredBelow(outstanding.first())
-          .build();
+      outstanding[(int) (last % WINDOW)] = true;
+      return RequestId.newBuilder().setSession(id).setNumber(last).setAnsweredBelow(oldest).build();
     }
   }
 
   /// Waits until the deadline of the oldest call at most.
   private synchronized void awaitWindow() {
     boolean interrupted = false;
-    while (!outstanding.isEmpty() && last + 1 - outstanding.first() >= WINDOW) {
+    while (windowFull()) {
       try {
         wait();
       } catch (InterruptedException e) {
@@ -129,12 +130,21 @@ final class Session {
     }
   }
 
+  private boolean windowFull() {
+    return last + 1 - oldest >= WINDOW;
+  }
+
   /// The caller has its answer, or was told that none will come: the number is never sent again.
   void answered(RequestId request) {
     synchronized (this) {
       usedNanos = nanoClock.getAsLong();
-      outstanding.remove(request.getNumber());
-      notifyAll();
+      if (windowFull()) {
+        notifyAll();
+      }
+      outstanding[(int) (request.getNumber() % WINDOW)] = false;
+      while (oldest <= last && !outstanding[(int) (oldest % WINDOW)]) {
+        oldest++;
+      }
     }
     places.release();
   }

@@ -83,7 +83,7 @@ public final class TrashCalls {
     StatReply reply =
         calls.mutate(
             new RemotePath(file.namespace(), List.of()),
-            path.toString(),
+            path::toString,
             TrashServiceGrpc.getRestoreTrashMethod(),
             id ->
                 RestoreTrashRequest.newBuilder()

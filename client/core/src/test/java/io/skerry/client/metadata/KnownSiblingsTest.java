@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Name;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +35,7 @@ class KnownSiblingsTest {
   }
 
   private AnswerCache.Question ask() {
-    return cache.ask(Questions.stat(path("any").reference()));
+    return cache.ask(stat(path("any").reference()));
   }
 
   /// The directory had the name "old" only.
@@ -47,7 +49,7 @@ class KnownSiblingsTest {
   }
 
   private boolean free(String name) {
-    return cache.find(Questions.stat(path(name).reference()), Optional.empty()).isPresent();
+    return cache.find(stat(path(name).reference()), Optional.empty()).isPresent();
   }
 
   private Foreseen make(String name) {
@@ -92,5 +94,9 @@ class KnownSiblingsTest {
     make("fourth");
     assertTrue(free("new"), "the service has said so since");
     assertFalse(free("another"), "it may still be made");
+  }
+
+  private static StatRequest stat(FileRef file) {
+    return StatRequest.newBuilder().setFile(file).build();
   }
 }
