@@ -33,7 +33,7 @@ final class RecentRows {
   /// What a change takes beside its key and value.
   private static final int CHANGE_BYTES = 100;
 
-  private final Map<RowKey<?>, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<RowKey<?>, Slot> slots = new ConcurrentHashMap<>(BYTES_MAX / CHANGE_BYTES / 2);
   private final Map<Table, Order> orders = new EnumMap<>(Table.class);
   private long bytes;
 

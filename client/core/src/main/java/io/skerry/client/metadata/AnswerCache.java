@@ -65,13 +65,25 @@ final class AnswerCache {
     private final Message message;
     private final long lease;
     private final long askedNanos;
-    private final Set<Long> recalled = new HashSet<>();
+
+    /// Shared by all questions that were open: thousands of marks go at once.
+    private final List<Set<Long>> recalled = new ArrayList<>();
+
     private boolean changedMeanwhile;
 
     private Question(Message message, long lease, long askedNanos) {
       this.message = message;
       this.lease = lease;
       this.askedNanos = askedNanos;
+    }
+
+    private boolean recalled(List<Long> marks) {
+      for (Set<Long> gone : recalled) {
+        if (!Collections.disjoint(gone, marks)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /// The lease to ask under; 0 for none.
@@ -183,7 +195,7 @@ final class AnswerCache {
         delegated.isPresent()
             && lease.number() != 0
             && question.lease() == lease.number()
-            && delegated.get().getInodesList().stream().noneMatch(question.recalled::contains);
+            && !question.recalled(delegated.get().getInodesList());
     return holds ? delegated.get() : Delegated.getDefaultInstance();
   }
 
@@ -194,8 +206,14 @@ final class AnswerCache {
 
   private List<Delegated> told(Map<Long, Long> gone) {
     // An answer that is late may hang on one by an earlier grant, which ends with this one.
-    open.forEach(question -> question.recalled.addAll(gone.keySet()));
+    outdate(gone.keySet());
     return Marks.byGrant(gone);
+  }
+
+  private void outdate(Set<Long> marks) {
+    if (!marks.isEmpty()) {
+      open.forEach(question -> question.recalled.add(marks));
+    }
   }
 
   /// Before this client changes a file: forgets what that makes void, as far as it can be told
@@ -309,7 +327,7 @@ final class AnswerCache {
       over();
       return;
     }
-    open.forEach(question -> question.recalled.addAll(asked));
+    outdate(new HashSet<>(asked));
     asked.forEach(answers::removeAll);
   }
 

@@ -27,6 +27,9 @@ final class DelegationLine {
   /// A client that asks nothing for so long gives everything back.
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /// How seldom a question is noted: processors that all write one field wait for each other.
+  private static final long WANTED_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   /// A server that has not renewed for so long is given up.
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -66,7 +69,9 @@ final class DelegationLine {
   /// Somebody asks: a lease is begun in the background if there is none.
   void wanted() {
     long now = ElapsedTime.nanos();
-    wantedNanos = now;
+    if (now - wantedNanos > WANTED_STEP_NANOS) {
+      wantedNanos = now;
+    }
     if (line.isPresent()) {
       return; // every question comes here
     }

@@ -13,10 +13,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /// everything else is guarded by the cache. So the order of use is not kept: the oldest answer goes
 /// first, but one that was used meanwhile gets a second chance (CLOCK; Corbato, 1968).
 final class KeptAnswers {
-  /// What an answer costs beside its message, and each mark that it hangs on.
-  private static final long ANSWER_BYTES = 400;
+  /// What an answer costs beside its message, and each hook by which it hangs on a mark.
+  private static final long ANSWER_BYTES = 600;
 
-  private static final long MARK_BYTES = 150;
+  private static final long HOOK_BYTES = 40;
+
+  /// Counted once: most answers share those of their way.
+  private static final long MARK_BYTES = 100;
 
   /// A message takes more memory than it has bytes on the wire.
   private static final long BYTES_PER_WIRE_BYTE = 3;
@@ -60,7 +63,7 @@ final class KeptAnswers {
       this.answer = answer;
       this.term = term;
       long wire = (long) answer.getSerializedSize() + question.getSerializedSize();
-      this.bytes = ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + MARK_BYTES * marks;
+      this.bytes = ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + HOOK_BYTES * marks;
       this.hooks = new ArrayList<>(marks);
     }
 
@@ -107,7 +110,7 @@ final class KeptAnswers {
   void put(Message question, Message answer, List<Long> on, Term term) {
     get(question).ifPresent(this::remove);
     Kept kept = new Kept(question, answer, term, on.size());
-    if (kept.bytes > bytesMax / SHARE_MAX) {
+    if (kept.bytes + MARK_BYTES * on.size() > bytesMax / SHARE_MAX) {
       return;
     }
     on.forEach(mark -> kept.hooks.add(marks.hang(mark, kept, term.grant())));
@@ -120,7 +123,7 @@ final class KeptAnswers {
   }
 
   private void makeRoom(long wanted) {
-    for (int chances = byAge.size(); bytes + wanted > bytesMax; chances--) {
+    for (int chances = byAge.size(); bytes() + wanted > bytesMax; chances--) {
       Kept oldest = byAge.iterator().next();
       if (oldest.used && chances > 0) {
         oldest.used = false;
@@ -161,7 +164,7 @@ final class KeptAnswers {
   }
 
   long bytes() {
-    return bytes;
+    return bytes + MARK_BYTES * marks.size();
   }
 
   void clear() {

@@ -81,6 +81,11 @@ final class Marks<T> {
     }
   }
 
+  /// Marks that something hangs on.
+  int size() {
+    return held.size();
+  }
+
   /// The answers that hang on a mark.
   List<T> hanging(long mark) {
     Held<T> known = held.get(mark);

@@ -27,7 +27,7 @@ public final class DelegationTable {
   static final Duration REST = Duration.ofSeconds(1);
 
   static final int LEASES_MAX = 10_000;
-  static final int HELD_MAX = 100_000;
+  static final int HELD_MAX = 250_000;
 
   private static final int TERM_SHIFT = 32;
 
@@ -168,10 +168,7 @@ public final class DelegationTable {
       return;
     }
     for (long mark : marks) {
-      Subject subject = new Subject(lease.client.namespace(), mark);
-      if (grants.lastTo(lease, subject).stream().anyMatch(last -> last <= grant)) {
-        grants.release(lease, subject);
-      }
+      grants.release(lease, new Subject(lease.client.namespace(), mark), grant);
     }
   }
 
@@ -214,7 +211,7 @@ public final class DelegationTable {
       return OptionalLong.empty();
     }
     long grant = ++lease.grants;
-    subjects.forEach(subject -> grants.add(lease, subject, grant));
+    grants.add(lease, subjects, grant);
     granted++;
     return OptionalLong.of(grant);
   }
@@ -327,7 +324,7 @@ public final class DelegationTable {
       return;
     }
     bySession.remove(lease.client.session(), lease);
-    List.copyOf(lease.held).forEach(subject -> grants.release(lease, subject));
+    List.copyOf(lease.held.keySet()).forEach(subject -> grants.release(lease, subject));
     outside.execute(lease.client.holder()::over);
     List<Lease.Recall> asked = List.copyOf(lease.asked.values());
     lease.asked.clear();

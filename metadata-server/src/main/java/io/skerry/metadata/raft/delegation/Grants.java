@@ -1,20 +1,24 @@
 package io.skerry.metadata.raft.delegation;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Who has been granted what. Guarded by the table.
 final class Grants {
   private static final int TOTAL_MAX = 2_000_000;
   private static final int HEAP_PARTS = 8;
 
-  /// What a subject costs that one lease holds.
-  private static final int GRANT_BYTES = 256;
+  /// What a subject costs for each of two leases that hold it; for one or many it costs less.
+  private static final int GRANT_BYTES = 192;
 
   private final long totalMax;
-  private final Map<Subject, Map<Lease, Long>> holders = new HashMap<>();
+
+  /// Most subjects have one holder, whose own set stands here.
+  private final Map<Subject, Set<Lease>> holders = new HashMap<>();
+
   private int total;
 
   Grants(long heapBytes) {
@@ -32,32 +36,44 @@ final class Grants {
   }
 
   Set<Lease> holders(Subject subject) {
-    return holders.getOrDefault(subject, Map.of()).keySet();
+    return holders.getOrDefault(subject, Set.of());
   }
 
-  /// The number of a lease's last grant of a subject; empty if it does not hold it.
-  OptionalLong lastTo(Lease lease, Subject subject) {
-    Long last = holders.getOrDefault(subject, Map.of()).get(lease);
-    return last == null ? OptionalLong.empty() : OptionalLong.of(last);
+  void add(Lease lease, Set<Subject> subjects, Long grant) {
+    for (Subject subject : subjects) {
+      if (lease.held.put(subject, grant) == null) {
+        total++;
+        holders.merge(subject, lease.alone, Grants::joined);
+      }
+    }
   }
 
-  void add(Lease lease, Subject subject, long grant) {
-    holders.computeIfAbsent(subject, any -> new HashMap<>(2)).put(lease, grant);
-    if (lease.held.add(subject)) {
-      total++;
+  private static Set<Lease> joined(Set<Lease> holders, Set<Lease> another) {
+    Set<Lease> all = holders.size() == 1 ? new HashSet<>(holders) : holders;
+    all.addAll(another);
+    return all;
+  }
+
+  /// Not if it has been granted again since the grant of this number.
+  void release(Lease lease, Subject subject, long grant) {
+    Long last = lease.held.get(subject);
+    if (last != null && last <= grant) {
+      release(lease, subject);
     }
   }
 
   void release(Lease lease, Subject subject) {
-    if (lease.held.remove(subject)) {
+    if (lease.held.remove(subject) != null) {
       total--;
-      Map<Lease, Long> others = holders.get(subject);
-      if (others != null) {
-        others.remove(lease);
-        if (others.isEmpty()) {
-          holders.remove(subject);
-        }
-      }
+      holders.computeIfPresent(subject, (_, all) -> without(all, lease));
     }
+  }
+
+  private static @Nullable Set<Lease> without(Set<Lease> holders, Lease lease) {
+    if (holders.size() == 1) {
+      return null;
+    }
+    holders.remove(lease);
+    return holders.size() == 1 ? holders.iterator().next().alone : holders;
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.metadata.raft.delegation;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -9,7 +8,10 @@ import java.util.Set;
 final class Lease {
   final long number;
   final Client client;
-  final Set<Subject> held = new HashSet<>();
+  final Set<Lease> alone = Set.of(this);
+
+  /// With the number of the last grant of each.
+  final Map<Subject, Long> held = new HashMap<>();
 
   /// Recalls that are not answered yet, by their number.
   final Map<Long, Recall> asked = new HashMap<>();
