@@ -28,7 +28,7 @@ import org.rocksdb.WriteBatch;
 /// who scans their table, so an entry is applied without comparing any.
 final class RecentRows {
   /// Some thousand changes: writing them takes a few milliseconds.
-  static final int BYTES_MAX = 1 << 20;
+  static final int BYTES_MAX = 512 << 10;
 
   /// What a change takes beside its key and value.
   private static final int CHANGE_BYTES = 100;

@@ -93,7 +93,7 @@ final class RowCache {
     Kept kept =
         value == null ? new Kept(Optional.empty(), view, ENTRY_BYTES) : Kept.of(key.table(), value);
     Place place = new Place(this, key);
-    if (seenBefore(place) && changing <= view) {
+    if (seenTwice(place) && changing <= view) {
       admitting.incrementAndGet();
       try {
         SHARED.asMap().compute(place, (_, old) -> old == null && changing <= view ? kept : old);
@@ -104,12 +104,13 @@ final class RowCache {
     return kept;
   }
 
-  private static boolean seenBefore(Place place) {
+  private static boolean seenTwice(Place place) {
     int hash = place.hashCode();
     int slot = (hash ^ (hash >>> Short.SIZE)) & (SEEN.length - 1);
-    boolean seen = SEEN[slot] == hash;
-    SEEN[slot] = hash;
-    return seen;
+    int once = hash << 1;
+    int last = SEEN[slot];
+    SEEN[slot] = (last & ~1) == once ? once | 1 : once;
+    return last == (once | 1);
   }
 
   /// Whether a change may pass over a place: who comes to it later sees the change's index.
