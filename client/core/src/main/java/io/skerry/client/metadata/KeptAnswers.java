@@ -27,6 +27,9 @@ final class KeptAnswers {
   /// One answer never takes more than this part of the memory.
   private static final long SHARE_MAX = 8;
 
+  /// Answers of one topic. Somebody may choose names that all have the same.
+  static final int TOPIC_MAX = 32;
+
   private final long bytesMax;
 
   /// By [Questions#topic(Message)]; the lists are immutable.
@@ -115,6 +118,9 @@ final class KeptAnswers {
     }
     on.forEach(mark -> kept.hooks.add(marks.hang(mark, kept, term.grant())));
     makeRoom(kept.bytes);
+    if (about(kept.topic).size() == TOPIC_MAX) {
+      remove(about(kept.topic).get(0));
+    }
     byAge.add(kept);
     List<Kept> more = new ArrayList<>(about(kept.topic));
     more.add(kept);

@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.FileRef;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// P2: with a mark goes every answer that hangs on it, and the service is told of a mark only when
 /// none does. Compared with a map.
 final class KeptAnswersTest {
-  private static final int QUESTIONS = 30;
+  private static final int QUESTIONS = 15;
   private static final int MARKS = 20;
 
   @Test
@@ -25,7 +26,7 @@ final class KeptAnswersTest {
     Map<Message, List<Long>> model = new HashMap<>();
     for (int step = 0; step < 5_000; step++) {
       Set<Long> before = marks(model);
-      Message question = FileRef.newBuilder().setBase(random.nextInt(QUESTIONS)).build();
+      Message question = colliding(random.nextInt(QUESTIONS), random.nextInt(2));
       long mark = random.nextLong(MARKS);
       switch (random.nextInt(4)) {
         case 0 -> {
@@ -49,6 +50,24 @@ final class KeptAnswersTest {
       before.removeAll(marks(model));
       assertEquals(before, answers.marks().takeForgotten().keySet(), "step " + step);
     }
+  }
+
+  @Test
+  void namesThatAllCollideTakeFewPlaces() {
+    KeptAnswers answers = new KeptAnswers(1 << 20);
+    for (int number = 0; number <= KeptAnswers.TOPIC_MAX; number++) {
+      Message question = colliding(number, 0);
+      answers.put(question, question, List.of((long) number), new KeptAnswers.Term(1, 1, 0, 0));
+    }
+    assertEquals(KeptAnswers.TOPIC_MAX, answers.about(Questions.topic(colliding(0, 0))).size());
+    assertTrue(answers.get(colliding(0, 0)).isEmpty());
+    assertEquals(Set.of(0L), answers.marks().takeForgotten().keySet());
+  }
+
+  /// Those of one base have the same topic.
+  private static Message colliding(int number, long base) {
+    String name = Integer.toBinaryString(256 + number).replace("0", "Aa").replace("1", "BB");
+    return FileRef.newBuilder().setBase(base).addNames(name).build();
   }
 
   private static Set<Long> marks(Map<Message, List<Long>> model) {

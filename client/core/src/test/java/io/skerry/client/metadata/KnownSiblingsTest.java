@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Name;
 import java.time.Duration;
@@ -94,6 +96,22 @@ class KnownSiblingsTest {
     make("fourth");
     assertTrue(free("new"), "the service has said so since");
     assertFalse(free("another"), "it may still be made");
+  }
+
+  @Test
+  void aNameThatIsTakenForAnotherIsNotForeseenSoTheServiceAsksBack() {
+    answer(ask());
+    StatRequest other = stat(path("Aa").reference());
+    assertEquals(Questions.topic(other), Questions.topic(path("BB")));
+    StatReply found =
+        StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
+    Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();
+    cache.answered(cache.ask(other), found, Optional.of(granted), LIFE, List.of());
+
+    StatRequest missing = stat(path("BB").reference());
+    assertTrue(((StatReply) cache.find(missing, Optional.empty()).orElseThrow()).getAbsent());
+    assertEquals(Foreseen.getDefaultInstance(), make("BB"));
+    assertEquals(Optional.of(found), cache.find(other, Optional.empty()));
   }
 
   private static StatRequest stat(FileRef file) {

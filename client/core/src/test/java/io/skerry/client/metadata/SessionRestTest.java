@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,20 @@ final class SessionRestTest {
     session.answered(request);
     session.renewed(sent, REST_MILLIS);
     assertFalse(session.rests());
+  }
+
+  @Test
+  void theServerIsToldTheOldestNumberWithoutAnAnswerInWhateverOrderTheyCome() {
+    SplittableRandom random = new SplittableRandom(1);
+    List<RequestId> open = new ArrayList<>();
+    for (int i = 0; i < 5_000; i++) {
+      RequestId next = session.begin();
+      open.add(next);
+      assertEquals(open.getFirst().getNumber(), next.getAnsweredBelow());
+      while (!open.isEmpty() && (open.size() > 20 || random.nextInt(3) == 0)) {
+        session.answered(open.remove(random.nextInt(open.size())));
+      }
+    }
   }
 
   @Test
