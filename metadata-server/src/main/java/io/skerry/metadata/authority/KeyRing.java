@@ -299,6 +299,11 @@ public final class KeyRing {
     }
   }
 
+  /// Whether a MAC secret is in memory, so that no key service is asked for it.
+  public boolean holds(Secret mac) {
+    return macSecrets.containsKey(mac.version());
+  }
+
   private byte[] macSecret(Secret mac) {
     return macSecrets.computeIfAbsent(mac.version(), missing -> unwrap(mac.wrapped()));
   }

@@ -35,9 +35,14 @@ public final class Adoption {
     }
   }
 
+  /// Whether it was seen to be adopted, so that nothing need be read.
+  public boolean known(int namespace) {
+    return adopted.contains(namespace);
+  }
+
   /// Whether the group's state here has the namespace.
   public boolean isAdopted(GroupReplica replica, int namespace) {
-    if (adopted.contains(namespace)) {
+    if (known(namespace)) {
       return true;
     }
     try (View view = replica.appliedView()) {

@@ -5,6 +5,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,19 +35,18 @@ public final class RootDirectory {
 
   /// The rows as applied here.
   public RootRows current() {
-    RootRows rows = cached;
-    if (rows != null && rows.index() == root.appliedIndex()) {
-      return rows;
+    Optional<RootRows> ready = ready();
+    if (ready.isPresent()) {
+      return ready.get();
     }
     try (View view = root.appliedView()) {
       return keep(view);
     }
   }
 
-  /// Whether `current` need not read them.
-  public boolean ready() {
-    RootRows rows = cached;
-    return rows != null && rows.index() == root.appliedIndex();
+  /// The same if they need not be read.
+  public Optional<RootRows> ready() {
+    return Optional.ofNullable(cached).filter(rows -> rows.index() == root.appliedIndex());
   }
 
   /// The rows as of now: asks the majority first. Waits.

@@ -180,9 +180,6 @@ public final class Access {
   /// @param staleness how old it may be, if any age is allowed
   Place place(String name, Optional<Duration> staleness) {
     Scopes.requireNamespace(name);
-    if (!directory.ready()) {
-      Glance.notHere();
-    }
     Namespace namespace =
         find(rows -> rows.namespace(name))
             .orElseThrow(() -> new Failure(ErrorCode.NOT_FOUND, "no namespace \"" + name + "\""));
@@ -192,6 +189,9 @@ public final class Access {
     Place place = new Place(namespace, replica);
     if (!namespace.roles().everybody().includes(NamespaceRole.READER)) {
       place.require(caller(), NamespaceRole.READER);
+    }
+    if (!adoption.known(namespace.id())) {
+      Glance.notHere();
     }
     if (adoption.isAdopted(replica, namespace.id())) {
       return place;
@@ -222,6 +222,9 @@ public final class Access {
   /// @throws Failure NOT_LEADER if another server leads it
   GroupReplica leader(int group) {
     GroupReplica replica = replica(group);
+    if (!replica.leading()) {
+      Glance.notHere(); // who leads is told under a lock that Raft holds while it writes a vote
+    }
     if (replica.succession().pending()) {
       MayWait.here();
       replica.succession().await();
@@ -246,12 +249,17 @@ public final class Access {
 
   /// The rows of group 0 as known here.
   RootRows rows() {
+    Optional<RootRows> ready = directory.ready();
+    if (ready.isPresent()) {
+      return ready.get();
+    }
+    Glance.notHere();
     return directory.current();
   }
 
   /// Looks up a row of group 0; asks the majority before it says that there is none.
   <R> Optional<R> find(Function<RootRows, Optional<R>> lookup) {
-    Optional<R> here = lookup.apply(directory.current());
+    Optional<R> here = lookup.apply(rows());
     if (here.isPresent()) {
       return here;
     }

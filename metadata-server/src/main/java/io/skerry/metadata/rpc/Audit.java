@@ -140,13 +140,18 @@ public final class Audit implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       Status.Code code = status.getCode();
-      String why = Optional.ofNullable(status.getDescription()).orElse(code.name());
-      if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED) {
-        write("denied: " + why);
-      } else {
-        ended(status.isOk() ? done : "failed: " + why);
+      boolean denied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
+      if (!denied && subject == null) {
+        super.close(status, trailers);
+        return;
       }
-      super.close(status, trailers);
+      String why = Optional.ofNullable(status.getDescription()).orElse(code.name());
+      // Writing waits for whoever reads the log.
+      Glance.aside(
+          () -> {
+            write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + why);
+            super.close(status, trailers);
+          });
     }
 
     void ended(String result) {

@@ -35,7 +35,7 @@ final class CallLine extends ServerCall.Listener<CallBatch> {
 
   private final ServerCall<CallBatch, AnswerBatch> stream;
   private final CallLines lines;
-  private final Glance glance = new Glance();
+  private final Glance glance = new Glance(System::nanoTime);
   private final Queue<CallAnswer> answers = new ConcurrentLinkedQueue<>();
   private final Queue<Arrived> waiting = new ConcurrentLinkedQueue<>();
 

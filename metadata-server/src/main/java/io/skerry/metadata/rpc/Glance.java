@@ -9,6 +9,8 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Answers a few stats of one stream on its connection's own thread: to wake another one and be
 /// woken by it takes longer than they do (ADR 0111). That thread serves other connections, Raft's
@@ -21,14 +23,41 @@ final class Glance {
   static final int BYTES_MAX = 8 << 10;
   static final int ROWS_MAX = 512;
 
-  /// Messages that go to the pool at once after a call has had to begin again, which costs more.
+  /// Messages that go to the pool at once after a call has had to move, which costs more.
   static final int REST = 64;
+
+  /// For so much time in glances a thread owes a third as much to its other work.
+  private static final int TIME_PER_OWED = 3;
+
+  /// Reached after 30 ms without a break; a pause of the collector is shorter.
+  private static final long OWED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final String STAT = NamespaceServiceGrpc.getStatMethod().getFullMethodName();
   private static final ScopedValue<Glance> CURRENT = ScopedValue.newInstance();
+  private static final ThreadLocal<Owed> OWED = ThreadLocal.withInitial(Owed::new);
 
+  private final LongSupplier nanoClock;
   private int rowsLeft;
   private int resting;
+
+  /// What one thread owes, for all its streams: who sends without end must not keep it from Raft.
+  private static final class Owed {
+    private long nanos;
+    private long sinceNanos;
+
+    long at(long nowNanos) {
+      return Math.max(0, nanos - Math.max(0, nowNanos - sinceNanos));
+    }
+
+    void add(long beganNanos, long endedNanos) {
+      nanos = at(beganNanos) + (endedNanos - beganNanos) / TIME_PER_OWED;
+      sinceNanos = endedNanos;
+    }
+  }
+
+  Glance(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
 
   /// Whether a message is worth a try.
   boolean takes(CallBatch batch) {
@@ -36,7 +65,8 @@ final class Glance {
       resting--;
       return false;
     }
-    if (batch.getCallsCount() > CALLS_MAX) {
+    // A stream's first message may come on a virtual thread, where each call would wait in turn.
+    if (batch.getCallsCount() > CALLS_MAX || MayWait.allowed()) {
       return false;
     }
     long bytes = 0;
@@ -46,13 +76,15 @@ final class Glance {
       }
       bytes += call.getSerializedSize();
     }
-    return bytes <= BYTES_MAX;
+    return bytes <= BYTES_MAX && OWED.get().at(nanoClock.getAsLong()) < OWED_NANOS_MAX;
   }
 
   /// Begins the calls of such a message.
   void run(Runnable calls) {
     rowsLeft = ROWS_MAX;
+    long began = nanoClock.getAsLong();
     ScopedValue.where(CURRENT, this).run(calls);
+    OWED.get().add(began, nanoClock.getAsLong());
   }
 
   /// Before work that takes more than a glance.
@@ -61,6 +93,16 @@ final class Glance {
   static void notHere() {
     if (CURRENT.isBound()) {
       throw new MayWait.Elsewhere();
+    }
+  }
+
+  /// The same for the end of a call, which cannot begin again: it goes on elsewhere.
+  static void aside(Runnable end) {
+    if (CURRENT.isBound()) {
+      CURRENT.get().resting = REST;
+      Thread.ofVirtual().name("aside").start(end);
+    } else {
+      end.run();
     }
   }
 

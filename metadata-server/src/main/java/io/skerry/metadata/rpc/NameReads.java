@@ -57,7 +57,13 @@ final class NameReads {
     StatReply reply =
         reads.read(
             asked,
-            (rows, index) -> lease == 0 ? found(query, rows, index) : look(query, rows, index),
+            (rows, index) -> {
+              StatReply seen = lease == 0 ? found(query, rows, index) : look(query, rows, index);
+              if (seen.getAbsent() && request.getSiblings()) {
+                Glance.notHere(); // they are scanned; before anything is granted
+              }
+              return seen;
+            },
             new Places(request.getPlace()));
     if (reply.getAbsent() && request.getSiblings() && staleness.isEmpty()) {
       Optional<Siblings> siblings = reads.siblings(asked, query);

@@ -154,6 +154,9 @@ final class ReadHandles {
     Optional<Secret> secret =
         claim.flatMap(
             read -> macs.stream().filter(m -> m.version() == read.keyVersion()).findFirst());
+    if (secret.isPresent() && !keys.holds(secret.get())) {
+      Glance.notHere();
+    }
     if (secret.isEmpty() || !Macs.valid(keys.readHandleKey(secret.get()), bytes, mac)) {
       throw refused("was not given by this cluster");
     }

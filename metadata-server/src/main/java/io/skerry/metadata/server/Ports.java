@@ -64,7 +64,7 @@ final class Ports {
   ///
   /// @param quick runs calls that wait nowhere but for the database
   /// @param gates outermost first
-  /// @param atOnce what only hands on, to threads of its own; served at once
+  /// @param atOnce what waits for nothing, and hands on what takes long; served at once
   record Offer(
       Executor quick,
       List<ServerInterceptor> gates,

@@ -91,6 +91,19 @@ final class P5ReadHandleTest {
   }
 
   @Test
+  void noKeyServiceIsAskedOnAConnectionsThread() {
+    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
+    ReadHandles started =
+        new ReadHandles(new KeyRing(master), () -> Instant.ofEpochMilli(millis), INCARNATION);
+    Runnable show = () -> assertTrue(started.opened(handle, BOBS, macs).lately());
+    Glance glance = new Glance(() -> 0);
+
+    assertThrows(MayWait.Elsewhere.class, () -> glance.run(show));
+    show.run();
+    glance.run(show);
+  }
+
+  @Test
   void aHandleExpires() {
     ByteString handle = handles.give(file(), BOBS, macs, LIFE);
     millis += ReadHandles.VALIDITY_MILLIS - 1;
