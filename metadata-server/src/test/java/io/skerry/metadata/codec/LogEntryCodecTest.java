@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Change;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,15 @@ final class LogEntryCodecTest {
       assertEquals(SampleRows.ALL.get(i), RowCodec.decode(change.table(), change.body()));
       assertArrayEquals(changes.get(i).key().bytes(), change.key());
     }
+  }
+
+  @Test
+  void theLeadersOwnEntryIsWhatFollowersDecode() {
+    List<Change> changes = new ArrayList<>();
+    changes.add(new Change.DeleteRange(UserGroup.key("a"), UserGroup.key("b")));
+    SampleRows.ALL.forEach(row -> changes.add(new Change.Put(row)));
+    SampleRows.ALL.forEach(row -> changes.add(new Change.Delete(row.key())));
+    LoggedRows.assertSame(changes);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.check.Examination;
+import io.skerry.metadata.codec.LoggedRows;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Job;
@@ -57,6 +58,7 @@ class RootCommandsTest {
   private Outcome run(Command command) {
     Batch batch = new Batch(root);
     Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
+    LoggedRows.assertSame(batch.changes());
     root.commit(root.appliedIndex() + 1, batch.changes());
     return outcome;
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.metadata.codec.LoggedRows;
 import io.skerry.metadata.command.AllocateChunks;
 import io.skerry.metadata.command.Batch;
 import io.skerry.metadata.command.Caller;
@@ -190,6 +191,7 @@ final class Simulation {
   }
 
   private void commit(List<Change> changes) {
+    LoggedRows.assertSame(changes);
     followers.forEach(follower -> follower.behind.add(changes));
     for (Change change : changes) {
       if (change instanceof Change.Delete(RowKey<?> key) && key.table() == Table.INLINE_BYTES) {

@@ -3,8 +3,10 @@ package io.skerry.metadata.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Node;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
@@ -57,6 +59,38 @@ class OverlayTest {
     batch.merge(first);
 
     assertEquals(2, new Overlay(batch).next(Counter.Kind.INODE, 7));
+  }
+
+  @Test
+  void theWayThroughTheNewestDirectoryChangesUnlessItIsMadeHere() {
+    Scene scene = new Scene();
+    scene.directory(Scene.ALICE, "d", 0755);
+    Inode newest = scene.stat("d");
+    Overlay batch = new Overlay(scene.store());
+    batch.put(directory(newest.id().value(), 0700));
+    long born = batch.next(Counter.Kind.INODE, Scene.NAMESPACE);
+    batch.put(directory(born, 0755));
+    assertEquals(List.of(newest.key()), batch.changedWays());
+
+    Overlay later = new Overlay(batch);
+    later.put(directory(born, 0700));
+    assertEquals(List.of(directory(born, 0700).key()), later.changedWays());
+  }
+
+  private static Inode directory(long id, int mode) {
+    return new Inode(
+        Scene.NAMESPACE,
+        new InodeId(id),
+        FileType.DIRECTORY,
+        new Inode.Ownership(1, 1, mode),
+        Inode.Times.allAt(1),
+        0,
+        2,
+        1,
+        InodeId.ROOT.value(),
+        "",
+        0,
+        0);
   }
 
   @Test
