@@ -40,7 +40,7 @@ final class Feed {
     Set<InodeId> born = born(before, entries);
     List<Changed> changed = changed(own, before, entries, born);
     for (Dentry entry : entries.gone()) {
-      if (entries.come().stream().noneMatch(come -> come.child().equals(entry.child()))) {
+      if (sameChild(entries.come(), entry).isEmpty()) {
         pen(entry.namespace()).removed(own, entry, who);
       }
     }
@@ -66,15 +66,30 @@ final class Feed {
 
   /// @param fresh what it is if it had no name before
   private void come(Overlay own, EntryChanges entries, Dentry entry, Kind fresh, String who) {
-    Optional<Dentry> from =
-        entries.gone().stream().filter(gone -> gone.child().equals(entry.child())).findFirst();
+    Optional<Dentry> from = sameChild(entries.gone(), entry);
     Kind kind = fresh;
     if (from.isPresent()) {
-      RowKey<?> old = from.get().key();
-      boolean taken = entries.come().stream().anyMatch(come -> come.key().equals(old));
-      kind = taken ? Kind.EXCHANGED : Kind.MOVED;
+      kind = taken(entries.come(), from.get()) ? Kind.EXCHANGED : Kind.MOVED;
     }
     pen(entry.namespace()).come(own, kind, entry, from, who);
+  }
+
+  private static Optional<Dentry> sameChild(List<Dentry> entries, Dentry entry) {
+    for (Dentry other : entries) {
+      if (other.child().equals(entry.child())) {
+        return Optional.of(other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean taken(List<Dentry> come, Dentry gone) {
+    for (Dentry entry : come) {
+      if (entry.parent().equals(gone.parent()) && entry.name().equals(gone.name())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// What was not there before. Numbers of inodes grow, so the counter says it without a search for

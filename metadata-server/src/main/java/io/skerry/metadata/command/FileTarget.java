@@ -50,4 +50,14 @@ public record FileTarget(
   public FileTarget(int namespace, InodeId base, List<Name> names) {
     this(namespace, base, names, false);
   }
+
+  /// Whether both are names at the end of the same way.
+  boolean beside(FileTarget other) {
+    int way = names.size() - 1;
+    return way >= 0
+        && way == other.names.size() - 1
+        && namespace == other.namespace
+        && base.equals(other.base)
+        && names.subList(0, way).equals(other.names.subList(0, way));
+  }
 }

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Outcome;
@@ -137,12 +138,10 @@ final class Fragmentation {
 
   /// Marks where a chunk has lost so much that its live bytes are better written again.
   private void markDead(Overlay own, StateReader below) {
-    List<Chunk> dead =
-        own.changed(Table.CHUNK).values().stream()
-            .flatMap(row -> row.map(Chunk.class::cast).stream())
-            .filter(Fragmentation::mostlyDead)
-            .toList();
-    for (Chunk chunk : dead) {
+    for (Optional<Row> row : List.copyOf(own.changed(Table.CHUNK).values())) {
+      if (!(row.orElse(null) instanceof Chunk chunk && mostlyDead(chunk))) {
+        continue;
+      }
       Optional<Extent> lost = Optional.ofNullable(before.get(chunk.id()));
       boolean alive = below.get(chunk.key()).filter(was -> !mostlyDead(was)).isPresent();
       if (alive && lost.isPresent()) {

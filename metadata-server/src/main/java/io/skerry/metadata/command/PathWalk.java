@@ -115,6 +115,11 @@ public final class PathWalk {
     return place(target, whenStart, /* followLast= */ false);
   }
 
+  /// Another name in a directory that has been walked to.
+  Place place(Inode directory, Name name) throws RejectedException {
+    return new Place(directory, name, entry(directory, name));
+  }
+
   /// Where a new file goes: behind the links that stand at the last name, if they are followed.
   Place placeFollowing(FileTarget target, ErrorCode whenStart) throws RejectedException {
     return place(target, whenStart, target.follow());

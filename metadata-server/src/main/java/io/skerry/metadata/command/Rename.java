@@ -50,7 +50,10 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
 
   private Pair find(PathWalk walk) throws RejectedException {
     PathWalk.Place from = walk.place(source, ErrorCode.INVALID_ARGUMENT);
-    PathWalk.Place to = walk.place(target, ErrorCode.INVALID_ARGUMENT);
+    PathWalk.Place to =
+        target.beside(source)
+            ? walk.place(from.directory(), target.names().getLast())
+            : walk.place(target, ErrorCode.INVALID_ARGUMENT);
     Dentry entry = from.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     if (over == Over.NO_REPLACE && to.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);

@@ -42,11 +42,13 @@ final class Usage {
     } catch (RejectedException e) {
       return e.outcome();
     }
-    return own.changed(Table.COUNTER).values().stream()
-        .flatMap(row -> row.map(Counter.class::cast).stream())
-        .flatMap(counter -> exceeded(own, before, counter).stream())
-        .findFirst()
-        .orElse(outcome);
+    for (Optional<Row> row : own.changed(Table.COUNTER).values()) {
+      Optional<Outcome> refusal = row.flatMap(it -> exceeded(own, before, (Counter) it));
+      if (refusal.isPresent()) {
+        return refusal.get();
+      }
+    }
+    return outcome;
   }
 
   @SuppressWarnings("unchecked") // a key of the table of extents names extents only

@@ -9,9 +9,9 @@ public record Dentry(int namespace, InodeId parent, Name name, InodeId child, Fi
     implements Row {
 
   public static RowKey<Dentry> key(int namespace, InodeId parent, Name name) {
-    return new RowKey<>(
-        Table.DENTRY,
-        new KeyBytes().int32(namespace).int64(parent.value()).raw(name.utf8()).done());
+    byte[] text = name.utf8();
+    KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES + text.length);
+    return new RowKey<>(Table.DENTRY, key.int32(namespace).int64(parent.value()).raw(text).done());
   }
 
   /// All entries of a directory in byte order of their names.

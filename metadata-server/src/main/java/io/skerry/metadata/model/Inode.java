@@ -72,7 +72,8 @@ public record Inode(
   }
 
   public static RowKey<Inode> key(int namespace, InodeId id) {
-    return new RowKey<>(Table.INODE, new KeyBytes().int32(namespace).int64(id.value()).done());
+    KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES);
+    return new RowKey<>(Table.INODE, key.int32(namespace).int64(id.value()).done());
   }
 
   @Override

@@ -1,17 +1,31 @@
 package io.skerry.metadata.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Writes the bytes of keys, big-endian.
 final class KeyBytes {
-  private byte[] bytes = new byte[24];
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+  private byte[] bytes;
   private int length;
 
+  KeyBytes() {
+    this(24);
+  }
+
+  /// For keys that every command makes: with their length they are not copied.
+  KeyBytes(int capacity) {
+    bytes = new byte[capacity];
+  }
+
   KeyBytes int32(int value) {
-    room(4);
-    for (int shift = 24; shift >= 0; shift -= 8) {
-      bytes[length++] = (byte) (value >>> shift);
-    }
+    room(Integer.BYTES);
+    INTS.set(bytes, length, value);
+    length += Integer.BYTES;
     return this;
   }
 
@@ -27,7 +41,7 @@ final class KeyBytes {
   }
 
   byte[] done() {
-    return Arrays.copyOf(bytes, length);
+    return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
   private void room(int more) {

@@ -18,7 +18,8 @@ public record OutcomeRecord(
   }
 
   public static RowKey<OutcomeRecord> key(long session, long number) {
-    return new RowKey<>(Table.OUTCOME, new KeyBytes().int64(session).int64(number).done());
+    KeyBytes key = new KeyBytes(2 * Long.BYTES);
+    return new RowKey<>(Table.OUTCOME, key.int64(session).int64(number).done());
   }
 
   /// All outcomes of a session by number.

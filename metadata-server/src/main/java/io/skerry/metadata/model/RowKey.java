@@ -1,5 +1,8 @@
 package io.skerry.metadata.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// The place of a row: a table and bytes that sort as the table is scanned. Built by the `key`
@@ -9,8 +12,11 @@ import java.util.Arrays;
 // Handed over, not changed, compared by content; the parameter types what a reader answers.
 @SuppressWarnings("UnusedTypeParameter")
 public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
-  private static final int FNV_OFFSET = 0x811c9dc5;
-  private static final int FNV_PRIME = 0x01000193;
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+  /// 2^64 by the golden ratio.
+  private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   private final Table table;
   private final byte[] bytes;
@@ -48,13 +54,18 @@ public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
     return hash;
   }
 
-  /// FNV-1a: numbers that follow each other, as most keys do, collide in a product with 31.
+  /// Knuth's multiplicative hashing, four bytes at a time: numbers that follow each other, as most
+  /// keys do, collide in a product with 31.
   private static int hash(Table table, byte[] bytes) {
-    int hash = FNV_OFFSET ^ table.number();
-    for (byte b : bytes) {
-      hash = (hash ^ b) * FNV_PRIME;
+    long hash = (table.number() + 1) * GOLDEN;
+    int at = 0;
+    for (; at <= bytes.length - Integer.BYTES; at += Integer.BYTES) {
+      hash = (hash + (int) INTS.get(bytes, at)) * GOLDEN;
     }
-    return hash;
+    for (; at < bytes.length; at++) {
+      hash = (hash + bytes[at]) * GOLDEN;
+    }
+    return (int) (hash >>> Integer.SIZE);
   }
 
   @Override

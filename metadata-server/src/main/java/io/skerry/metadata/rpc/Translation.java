@@ -45,7 +45,7 @@ final class Translation {
     for (String text : file.getNamesList()) {
       Name name = name(text);
       names.add(name);
-      bytes += name.utf8().length + 1L;
+      bytes += name.bytes() + 1L;
       if (bytes > PATH_BYTES_MAX) {
         throw new Failure(
             ErrorCode.NAME_TOO_LONG, "path of more than " + PATH_BYTES_MAX + " bytes");
@@ -62,11 +62,11 @@ final class Translation {
   }
 
   static Name name(String text) {
-    Optional<ErrorCode> problem = Name.problem(text);
-    if (problem.isPresent()) {
-      throw new Failure(problem.get(), '"' + shown(text) + "\" is no name");
+    try {
+      return new Name(text);
+    } catch (IllegalArgumentException e) {
+      throw new Failure(Name.problem(text).orElseThrow(), '"' + shown(text) + "\" is no name");
     }
-    return new Name(text);
   }
 
   static String shown(String text) {

@@ -10,6 +10,8 @@ public enum FileType {
   CHARACTER_DEVICE(6),
   BLOCK_DEVICE(7);
 
+  private static final FileType[] ALL = values();
+
   private final int number;
 
   FileType(int number) {
@@ -22,7 +24,7 @@ public enum FileType {
   }
 
   public static FileType ofNumber(int number) {
-    for (FileType type : values()) {
+    for (FileType type : ALL) {
       if (type.number == number) {
         return type;
       }

@@ -21,12 +21,28 @@ public record Name(String value) implements Comparable<Name> {
     if (value.isEmpty() || value.equals(".") || value.equals("..")) {
       return Optional.of(ErrorCode.INVALID_ARGUMENT);
     }
-    if (value.indexOf('/') >= 0 || value.indexOf('\0') >= 0 || !encodable(value)) {
+    int bytes = bytes(value);
+    if (bytes < 0) {
       return Optional.of(ErrorCode.INVALID_ARGUMENT);
     }
-    return value.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX
-        ? Optional.of(ErrorCode.NAME_TOO_LONG)
-        : Optional.empty();
+    return bytes > BYTES_MAX ? Optional.of(ErrorCode.NAME_TOO_LONG) : Optional.empty();
+  }
+
+  /// Of the UTF-8 form; negative if there is none, or a character that no name has. Every name of
+  /// every call comes here, and most are plain ASCII.
+  private static int bytes(String value) {
+    boolean ascii = true;
+    for (int i = 0; i < value.length(); i++) {
+      char c = value.charAt(i);
+      if (c == '/' || c == 0) {
+        return -1;
+      }
+      ascii &= c < 0x80;
+    }
+    if (ascii) {
+      return value.length();
+    }
+    return encodable(value) ? value.getBytes(StandardCharsets.UTF_8).length : -1;
   }
 
   /// Only half of a surrogate pair cannot be encoded, and an encoder is slow to make.
@@ -37,6 +53,11 @@ public record Name(String value) implements Comparable<Name> {
       }
     }
     return true;
+  }
+
+  /// The length of the UTF-8 form.
+  public int bytes() {
+    return bytes(value);
   }
 
   public byte[] utf8() {

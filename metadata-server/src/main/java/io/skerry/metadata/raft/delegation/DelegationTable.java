@@ -265,9 +265,12 @@ public final class DelegationTable {
         }
       }
     }
-    List<Lease> over = holders.keySet().stream().filter(lease -> lease.over(now)).toList();
-    over.forEach(this::drop);
-    over.forEach(holders::remove);
+    for (Lease lease : List.copyOf(holders.keySet())) {
+      if (lease.over(now)) {
+        drop(lease);
+        holders.remove(lease);
+      }
+    }
     return holders;
   }
 
