@@ -36,9 +36,9 @@ final class HeldMemory {
     before = held();
   }
 
-  void assertNoGrowth(long seed) {
+  void assertNoGrowth() {
     long grown = held() - before;
-    assertTrue(grown < GROWTH_MAX, "seed " + seed + ": " + grown + " bytes more are held");
+    assertTrue(grown < GROWTH_MAX, grown + " bytes more are held");
   }
 
   private static long held() {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -96,31 +97,34 @@ final class RandomCallsTest {
   void everyRequestGetsAnAnswerThatSaysWhatWasWrong() throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
       servers.startAll();
-      Caller caller = new Caller(servers);
-      Map<ErrorCode, Integer> seen = new EnumMap<>(ErrorCode.class);
-      int done = 0;
-      for (int i = 0; i < CALLS; i++) {
-        if (i == CALLS / 2) {
-          caller.memory.mark();
-        }
-        try {
-          caller.callSomething();
-          done++;
-        } catch (StatusRuntimeException e) {
-          seen.merge(LocalServers.code(e), 1, Integer::sum);
-          if (LocalServers.code(e) == ErrorCode.SESSION_LOST) {
-            caller.begin(); // it may have ended its session itself
-          }
-        }
-      }
-      System.out.println("seed " + SEED + ": " + done + " calls succeeded, refused: " + seen);
-      assertTrue(done > CALLS / 20, "only " + done + " calls succeeded");
-      for (int i = 0; i < CALLS / 10; i++) {
-        caller.sendNoise();
-      }
-      caller.look();
-      caller.memory.assertNoGrowth(SEED);
+      assertDoesNotThrow(() -> call(new Caller(servers)), "-Dseed=" + SEED);
     }
+  }
+
+  private static void call(Caller caller) throws Exception {
+    Map<ErrorCode, Integer> seen = new EnumMap<>(ErrorCode.class);
+    int done = 0;
+    for (int i = 0; i < CALLS; i++) {
+      if (i == CALLS / 2) {
+        caller.memory.mark();
+      }
+      try {
+        caller.callSomething();
+        done++;
+      } catch (StatusRuntimeException e) {
+        seen.merge(LocalServers.code(e), 1, Integer::sum);
+        if (Set.of(ErrorCode.SESSION_LOST, ErrorCode.DUPLICATE).contains(LocalServers.code(e))) {
+          caller.begin(); // it may have ended its session itself, or used up its numbers
+        }
+      }
+    }
+    System.out.println("seed " + SEED + ": " + done + " calls succeeded, refused: " + seen);
+    assertTrue(done > CALLS / 20, "only " + done + " calls succeeded");
+    for (int i = 0; i < CALLS / 10; i++) {
+      caller.sendNoise();
+    }
+    caller.look();
+    caller.memory.assertNoGrowth();
   }
 
   /// Somebody with every right who says nonsense.
@@ -319,8 +323,7 @@ final class RandomCallsTest {
       }
       boolean waited = waits && refused.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
       if (!waited && !tooLargeToJoin(method, refused)) {
-        String asked =
-            "seed " + SEED + ", " + method.getFullMethodName() + ' ' + shortened(request);
+        String asked = method.getFullMethodName() + ' ' + shortened(request);
         assertTrue(ErrorTrailer.detail(refused).isPresent(), refused + " to " + asked);
         assertNotEquals(ErrorCode.INTERNAL, LocalServers.code(refused), refused + " to " + asked);
       }
@@ -356,7 +359,7 @@ final class RandomCallsTest {
       Set<ErrorCode> right = Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.ROLE_REFUSED);
       assertTrue(
           right.contains(LocalServers.code(refused)),
-          () -> "seed " + SEED + ", " + raw.getFullMethodName() + ": " + refused);
+          () -> raw.getFullMethodName() + ": " + refused);
     }
 
     private static String shortened(Message request) {

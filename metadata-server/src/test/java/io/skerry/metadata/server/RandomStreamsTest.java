@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,6 +42,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -59,13 +61,27 @@ final class RandomStreamsTest {
   private static final long SECONDS = 30;
   private static final int TRIES_MAX = 30;
 
+  /// Ten times what nearly always brings enough.
+  private static final int STREAMS_MAX = 10 * STREAMS;
+
+  /// The session may get nothing else for a while: a stream that was refused has left its lease
+  /// behind, a request had a huge number, or the session has run out.
+  private static final Set<ErrorCode> SPOILING =
+      Set.of(ErrorCode.BUSY, ErrorCode.DUPLICATE, ErrorCode.SESSION_LOST);
+
+  private static final OpenSessionRequest OPEN =
+      OpenSessionRequest.newBuilder().setNamespace("demo").setDelegations(true).build();
+
   private final Random random = new Random(SEED);
   private final RandomMessages messages = new RandomMessages(random);
   private final Deque<Channel> channels = new ArrayDeque<>();
   private final HeldMemory memory = new HeldMemory(128 << 10);
+  private long session;
+  private boolean spoiled;
   private long number;
   private final Map<ErrorCode, Integer> refusals = new EnumMap<>(ErrorCode.class);
   private int done;
+  private int leases;
 
   /// Calls of methods that there are none of.
   private int unknown;
@@ -98,7 +114,7 @@ final class RandomStreamsTest {
         if (e.getCause() instanceof StatusRuntimeException refusal) {
           throw refusal;
         }
-        throw new AssertionError("seed " + SEED + ": a stream has no end", e);
+        throw new AssertionError("a stream has no end", e);
       }
       return List.copyOf(all);
     }
@@ -108,50 +124,66 @@ final class RandomStreamsTest {
   void everyStreamIsAnsweredWithWhatWasWrong(@TempDir Path directory, TestReporter reporter)
       throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
-      servers.startAll();
-      long root = open(servers, "");
-      CreateNamespaceRequest create =
-          CreateNamespaceRequest.newBuilder()
-              .setId(id(root))
-              .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
-              .build();
-      servers.onLeader(
-          servers.admin(),
-          channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(create));
-      long session = open(servers, "demo");
-      messages.know(session);
-      SslContext tls = servers.admin().clientContext();
-      for (InitSpec.Server server : servers.specs()) {
-        channels.addLast(servers.channel(server.port(), tls));
-      }
-      for (int i = 0; i < STREAMS; i++) {
-        if (i == STREAMS / 2) {
-          memory.mark();
-        }
-        stream(session);
-      }
-      reporter.publishEntry("seed " + SEED, done + " answers, refused: " + refusals);
-      assertTrue(
-          done > STREAMS / 10 && refusals.size() > 3 && unknown > 0,
-          () -> done + " and " + refusals);
-      StatRequest look =
-          StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
-      servers.onLeader(
-          servers.admin(), channel -> NamespaceServiceGrpc.newBlockingStub(channel).stat(look));
-      memory.assertNoGrowth(SEED);
+      prepare(servers);
+      assertDoesNotThrow(() -> streams(servers), "-Dseed=" + SEED);
+      reporter.publishEntry("seed " + SEED, tally());
     }
   }
 
+  private void prepare(LocalServers servers) throws Exception {
+    servers.startAll();
+    long root = open(servers, OpenSessionRequest.getDefaultInstance());
+    CreateNamespaceRequest create =
+        CreateNamespaceRequest.newBuilder()
+            .setId(id(root))
+            .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
+            .build();
+    servers.onLeader(
+        servers.admin(),
+        channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(create));
+    session = open(servers, OPEN);
+    messages.know(session);
+    SslContext tls = servers.admin().clientContext();
+    for (InitSpec.Server server : servers.specs()) {
+      channels.addLast(servers.channel(server.port(), tls));
+    }
+  }
+
+  private void streams(LocalServers servers) throws Exception {
+    for (int i = 0; i < STREAMS; i++) {
+      if (i == STREAMS / 2) {
+        memory.mark();
+      }
+      stream();
+    }
+    memory.assertNoGrowth();
+    for (int i = STREAMS; !enough(); i++) {
+      assertTrue(i < STREAMS_MAX, () -> "only " + tally());
+      stream();
+    }
+    StatRequest look =
+        StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
+    servers.onLeader(
+        servers.admin(), channel -> NamespaceServiceGrpc.newBlockingStub(channel).stat(look));
+  }
+
+  /// Whether streams of both kinds have come behind the first checks.
+  private boolean enough() {
+    return done > STREAMS / 30 && leases > STREAMS / 10 && refusals.size() > 3 && unknown > 0;
+  }
+
+  private String tally() {
+    return "%d calls done, %d unknown, %d leases, refused: %s"
+        .formatted(done, unknown, leases, refusals);
+  }
+
   /// The leader is asked first once he is known.
-  private void stream(long session) {
-    boolean shared = random.nextBoolean();
+  private void stream() {
+    long choices = random.nextLong();
     for (int tries = 0; tries < TRIES_MAX; tries++) {
+      random.setSeed(choices); // the same run whoever leads
       try {
-        if (shared) {
-          calls(channels.getFirst(), session);
-        } else {
-          delegations(channels.getFirst(), session);
-        }
+        stream(channels.getFirst());
         return;
       } catch (StatusRuntimeException e) {
         if (LocalServers.code(e) != ErrorCode.NOT_LEADER) {
@@ -163,29 +195,38 @@ final class RandomStreamsTest {
     }
   }
 
+  private void stream(Channel channel) {
+    if (spoiled) {
+      session = open(channel, OPEN);
+      spoiled = false;
+    }
+    if (random.nextBoolean()) {
+      calls(channel);
+    } else {
+      delegations(channel);
+    }
+  }
+
   private void refuse(ErrorCode code, Object what) {
     refusals.merge(code, 1, Integer::sum);
-    assertNotEquals(ErrorCode.INTERNAL, code, () -> "seed " + SEED + ": " + what);
+    spoiled |= SPOILING.contains(code);
+    assertNotEquals(ErrorCode.INTERNAL, code, what::toString);
   }
 
-  private static long open(LocalServers servers, String namespace) throws Exception {
-    OpenSessionRequest request =
-        OpenSessionRequest.newBuilder().setNamespace(namespace).setDelegations(true).build();
-    return servers.onLeader(
-        servers.admin(),
-        channel -> SessionServiceGrpc.newBlockingStub(channel).openSession(request).getSession());
+  private static long open(LocalServers servers, OpenSessionRequest request) throws Exception {
+    return servers.onLeader(servers.admin(), channel -> open(channel, request));
   }
 
-  private RequestId id(long session) {
+  private static long open(Channel channel, OpenSessionRequest request) {
+    return SessionServiceGrpc.newBlockingStub(channel).openSession(request).getSession();
+  }
+
+  private RequestId id(long of) {
     number++;
-    return RequestId.newBuilder()
-        .setSession(session)
-        .setNumber(number)
-        .setAnsweredBelow(number)
-        .build();
+    return RequestId.newBuilder().setSession(of).setNumber(number).setAnsweredBelow(number).build();
   }
 
-  private void delegations(Channel channel, long session) {
+  private void delegations(Channel channel) {
     Answers<DelegateReply> answers = new Answers<>();
     StreamObserver<DelegateRequest> stream = SessionServiceGrpc.newStub(channel).delegate(answers);
     if (random.nextInt(4) > 0) {
@@ -194,27 +235,31 @@ final class RandomStreamsTest {
       stream.onNext(DelegateRequest.newBuilder().setBegin(begin).build());
     }
     for (int i = random.nextInt(5); i > 0; i--) {
-      stream.onNext(random(DelegateRequest.getDefaultInstance(), session));
+      stream.onNext(random(DelegateRequest.getDefaultInstance()));
     }
     stream.onCompleted();
-    done += answers.await().size();
+    try {
+      var _ = answers.await();
+    } finally {
+      leases += (int) answers.all.stream().filter(DelegateReply::hasBegun).count();
+    }
   }
 
-  private void calls(Channel channel, long session) {
+  private void calls(Channel channel) {
     Answers<AnswerBatch> answers = new Answers<>();
     StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).calls(answers);
     int asked = 0;
     for (int i = random.nextInt(4); i > 0; i--) {
       CallBatch.Builder batch = CallBatch.newBuilder();
       for (int j = random.nextInt(6); j > 0; j--) {
-        batch.addCalls(call(session).setNumber(++asked));
+        batch.addCalls(call().setNumber(++asked));
       }
       stream.onNext(batch.build());
     }
     stream.onCompleted();
     List<CallAnswer> all = new ArrayList<>();
     answers.await().forEach(batch -> all.addAll(batch.getAnswersList()));
-    assertEquals(asked, all.size(), () -> "seed " + SEED);
+    assertEquals(asked, all.size());
     for (CallAnswer answer : all) {
       ErrorCode code = ErrorCode.ofNumber(answer.getError().getCode());
       if (answer.getStatus() == 0) {
@@ -230,7 +275,7 @@ final class RandomStreamsTest {
   }
 
   /// Mostly a method that there is, with a request of its type.
-  private Call.Builder call(long session) {
+  private Call.Builder call() {
     List<MethodDescriptor<?, ?>> methods =
         List.copyOf(NamespaceServiceGrpc.getServiceDescriptor().getMethods());
     MethodDescriptor<?, ?> method = methods.get(random.nextInt(methods.size()));
@@ -247,7 +292,7 @@ final class RandomStreamsTest {
   }
 
   @SuppressWarnings("unchecked") // a parser makes what it is asked of
-  private <M extends Message> M random(M kind, long session) {
+  private <M extends Message> M random(M kind) {
     try {
       Message any = messages.of(kind.getDescriptorForType(), id(session));
       return (M) kind.getParserForType().parseFrom(memory.weighted(any).toByteString());
