@@ -143,17 +143,16 @@ final class MembershipTest {
     PresentedCapability read = alices("s1", chunk(1), ChunkOperation.READ);
 
     metadata.refuse(ErrorCode.UNAVAILABLE);
-    long silentSince = System.nanoTime();
-    await()
-        .atMost(SOON)
-        .until(() -> refusal(() -> alice.read(read, 0, 0)).equals(of(ErrorCode.NOT_SERVING)));
-    assertTrue(System.nanoTime() - silentSince < Duration.ofSeconds(3).toNanos());
+    long lateNanos = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+    Runnable look = () -> alice.read(read, 0, 0);
+    await().atMost(SOON).until(() -> System.nanoTime() > lateNanos || refusal(look).isPresent());
+    assertEquals(of(ErrorCode.NOT_SERVING), refusal(look));
     assertEquals(
         of(ErrorCode.NOT_SERVING),
         refusal(() -> alice.write(alices("s1", chunk(2), ChunkOperation.WRITE), content)));
 
     metadata.accept();
-    await().atMost(SOON).until(() -> refusal(() -> alice.read(read, 0, 0)).isEmpty());
+    await().atMost(SOON).until(() -> refusal(look).isEmpty());
   }
 
   private static Optional<ErrorCode> of(ErrorCode code) {

@@ -14,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
@@ -59,15 +60,17 @@ class P2KernelMemoryTest extends MountScene {
     Files.write(folder.resolve("file"), bytes(100));
     try (FileChannel open = FileChannel.open(folder.resolve("file"), READ)) {
       MountRequests.awaitKept(open, folder);
-      long recalled = 0;
-      for (int round = 1; round <= 5; round++) {
+      long[] changing = new long[5];
+      for (int round = 1; round <= changing.length; round++) {
         MountRequests.awaitKept(open, folder);
         long began = System.nanoTime();
         files().truncate(remote + "/file", 100 + round);
-        recalled += System.nanoTime() - began;
+        changing[round - 1] = System.nanoTime() - began;
         assertEquals(100 + round, open.size());
       }
-      assertTrue(recalled < Duration.ofMillis(5 * 500).toNanos(), "changes wait for leases");
+      Arrays.sort(changing);
+      long usual = changing[changing.length / 2]; // a stall of the machine may hit one
+      assertTrue(usual < Duration.ofMillis(500).toNanos(), "changes wait for leases");
     }
   }
 

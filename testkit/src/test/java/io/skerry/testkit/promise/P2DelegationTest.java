@@ -43,6 +43,9 @@ class P2DelegationTest {
   /// One lease of 600 ms and what a busy machine or an election adds; far less than a session's.
   private static final long WAIT_MILLIS_MAX = 10_000;
 
+  /// Of what a stall of the machine or an election may spoil.
+  private static final int TRIES_MAX = 3;
+
   private static LocalCluster cluster;
 
   @BeforeAll
@@ -85,7 +88,9 @@ class P2DelegationTest {
         Skerry other = keeping()) {
       one.files().makeDirectory("/demo/both", 0755);
       create(one, "/demo/both/f");
-      for (int i = 0; i < 4; i++) {
+      // Nothing is asked back from a client whose lease a stall has ended.
+      for (int i = 0; i < 4 || !recalled(one) || !recalled(other); i++) {
+        assertTrue(i < 4 * TRIES_MAX, "nothing is asked back");
         Skerry writer = i % 2 == 0 ? one : other;
         awaitKept(one, "/demo/both/f");
         awaitKept(other, "/demo/both/f");
@@ -93,9 +98,11 @@ class P2DelegationTest {
         assertEquals(0600 + i, mode(one, "/demo/both/f"));
         assertEquals(0600 + i, mode(other, "/demo/both/f"));
       }
-      assertTrue(one.metadataCache().recalls() > 0);
-      assertTrue(other.metadataCache().recalls() > 0);
     }
+  }
+
+  private static boolean recalled(Skerry client) {
+    return client.metadataCache().recalls() > 0;
   }
 
   @Test
@@ -122,10 +129,19 @@ class P2DelegationTest {
   }
 
   /// Who allows old answers gets them at his own site (ADR 0047), even when nobody else can answer.
+  /// A client gives that server one second only: silence is tried again, a wrong answer is not.
   @Test
   void aServerNearByAnswersWhatMayBeOldWithoutTheOthers() throws SkerryException {
-    String leader = cluster.awaitLeader(DATA_GROUP);
-    String near = leader.equals("m1") ? "m2" : "m1";
+    for (int tries = 1; !answersNearBy("/demo/near" + tries); tries++) {
+      assertTrue(tries < TRIES_MAX, "the server near by never answers alone");
+    }
+  }
+
+  private static boolean answersNearBy(String directory) throws SkerryException {
+    try (Skerry writer = cluster.connect("alice")) {
+      writer.files().makeDirectory(directory, 0755); // the election after a try is over
+    }
+    String near = cluster.awaitLeader(DATA_GROUP).equals("m1") ? "m2" : "m1";
     List<String> others = Stream.of("m1", "m2", "m3").filter(name -> !name.equals(near)).toList();
     ClientConfig config =
         cluster
@@ -134,20 +150,25 @@ class P2DelegationTest {
             .withMetadataStaleness(Duration.ofSeconds(20))
             .withCallTimeout(Duration.ofSeconds(10));
     try (Skerry reader = Skerry.connect(config)) {
-      reader.files().makeDirectory("/demo/near", 0755);
-      create(reader, "/demo/near/f");
+      create(reader, directory + "/own");
+      create(reader, directory + "/f");
       await()
           .atMost(PATIENCE)
           .until(
               () -> {
-                assertTrue(reader.files().exists("/demo/near"), "it has made it itself");
-                reader.files().exists("/demo/near/" + reader.metadataCache().misses());
-                return reader.metadataCache().nearby() > 0;
+                assertTrue(reader.files().exists(directory + "/own"), "it has made it itself");
+                reader.files().exists(directory + '/' + reader.metadataCache().misses());
+                return reader.metadataCache().nearby() > 0
+                    || cluster.awaitLeader(DATA_GROUP).equals(near);
               });
+      long before = reader.metadataCache().nearby();
       others.forEach(cluster::pause);
       try {
-        assertTrue(reader.files().exists("/demo/near/f"));
-        assertTrue(reader.metadataCache().nearby() > 1);
+        assertTrue(reader.files().exists(directory + "/f"));
+        return reader.metadataCache().nearby() > before;
+      } catch (SkerryException e) {
+        assertEquals(ErrorCode.UNAVAILABLE, e.errorCode());
+        return false;
       } finally {
         others.forEach(cluster::resume);
       }

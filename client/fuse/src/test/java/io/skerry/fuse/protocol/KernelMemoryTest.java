@@ -58,22 +58,24 @@ final class KernelMemoryTest {
     }
   }
 
-  private static long soon() {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(200);
+  private static long later() {
+    return System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
   }
 
   @Test
   void attributesAreKeptForWhatIsLeftOfTheirTime() throws IOException {
     reply.clear(memory.moment());
-    reply.keepAttributes(soon());
+    long until = System.nanoTime() + 200_000_000;
+    reply.keepAttributes(until);
     reply.entry(9, FILE);
     memory.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ENTRY_NANOS));
     int nanos = sink.nanos(ATTRIBUTE_NANOS);
-    assertTrue(nanos > 0 && nanos <= 200_000_000, () -> "kept for " + nanos + " ns");
+    long left = until - System.nanoTime();
+    assertTrue(nanos >= left && nanos <= 200_000_000, () -> "kept for " + nanos + " ns");
 
     reply.clear(memory.moment());
-    reply.keepAttributes(soon());
+    reply.keepAttributes(later());
     reply.known(FILE);
     memory.send(sink, reply, 6, 0);
     assertTrue(sink.nanos(KNOWN_NANOS) > 0);
@@ -87,7 +89,7 @@ final class KernelMemoryTest {
   @Test
   void anAnswerThatATakingBackHasOvertakenAllowsNothing() throws IOException {
     reply.clear(memory.moment());
-    reply.keepAttributes(soon());
+    reply.keepAttributes(later());
     reply.entry(9, FILE);
     memory.takeBack();
     memory.send(sink, reply, 5, 0);
