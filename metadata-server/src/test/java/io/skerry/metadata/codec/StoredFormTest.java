@@ -1,5 +1,6 @@
 package io.skerry.metadata.codec;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,7 +63,10 @@ final class StoredFormTest {
   @Test
   void damagedBytesAreReadOrRefused() {
     long seed = Long.getLong("seed", new Random().nextLong());
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> readDamaged(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private static void readDamaged(Random random) {
     byte[] entry =
         LogEntryCodec.encode(
             new GroupIdentity("c1", 2, 3),
@@ -74,8 +78,8 @@ final class StoredFormTest {
       Table table = row.key().table();
       byte[] stored = damaged(RowCodec.stored(1, RowCodec.encode(row)), random);
       ByteBuffer read = ByteBuffer.wrap(damaged(entry, random));
-      rows += refusals(() -> RowCodec.decodeStored(table, stored), "seed " + seed + ", " + table);
-      entries += refusals(() -> LogEntryCodec.decode(read), "seed " + seed + ", log entry");
+      rows += refusals(() -> RowCodec.decodeStored(table, stored), table.toString());
+      entries += refusals(() -> LogEntryCodec.decode(read), "log entry");
     }
     assertTrue(rows > DAMAGES / 10, rows + " rows refused");
     assertTrue(entries > DAMAGES / 10, entries + " log entries refused");

@@ -1,5 +1,6 @@
 package io.skerry.metadata.membership;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -135,10 +136,10 @@ class VoterPlanTest {
   /// the command takes it.
   @Test
   void everyRandomWishIsReachedWithoutStoppingTheGroup() {
-    long seed = System.nanoTime();
-    System.out.println("VoterPlanTest seed " + seed);
+    long first = Long.getLong("seed", System.nanoTime());
     for (int run = 0; run < 300; run++) {
-      new World(new Random(seed + run)).run();
+      long seed = first + run;
+      assertDoesNotThrow(new World(new Random(seed))::run, "-Dseed=" + seed);
     }
   }
 

@@ -30,7 +30,7 @@ class RepairSimulationTest {
     for (long seed = first; seed < first + SEEDS; seed++) {
       moves += simulate(seed);
     }
-    assertTrue(moves > SEEDS / 4, "data moves, too: " + moves);
+    assertTrue(moves > SEEDS / 4, "-Dseed=" + first + ": data moves, too: " + moves);
   }
 
   @ParameterizedTest

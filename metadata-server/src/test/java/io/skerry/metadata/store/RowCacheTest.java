@@ -1,5 +1,6 @@
 package io.skerry.metadata.store;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,8 +145,12 @@ final class RowCacheTest {
 
   /// One writer and several readers: entry N gives one row the value N.
   @Test
-  void viewsNeverSeeAnotherMomentWhileRowsChange() throws Exception {
+  void viewsNeverSeeAnotherMomentWhileRowsChange() {
     long seed = Long.getLong("seed", System.nanoTime());
+    assertDoesNotThrow(() -> changeWhileOthersRead(seed), "-Dseed=" + seed);
+  }
+
+  private void changeWhileOthersRead(long seed) throws Exception {
     GroupIdentity identity = new GroupIdentity("skerry-test", 1, 7);
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(READERS);
@@ -166,7 +171,7 @@ final class RowCacheTest {
       for (Future<Long> reader : readers) {
         looks += reader.get();
       }
-      assertTrue(looks > 0, "nobody has read; seed " + seed);
+      assertTrue(looks > 0, "nobody has read");
     } finally {
       over.set(true);
       threads.shutdownNow();

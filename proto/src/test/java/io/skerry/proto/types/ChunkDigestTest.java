@@ -1,5 +1,6 @@
 package io.skerry.proto.types;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -38,7 +39,10 @@ class ChunkDigestTest {
   void orderPlaysNoPart(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> addAndTakeAway(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private static void addAndTakeAway(Random random) {
     List<ChunkDigest> chunks = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       chunks.add(ChunkDigest.of(ChunkId.of(1, 1, i), random.nextInt(), random.nextInt()));

@@ -1,6 +1,7 @@
 package io.skerry.storage.server;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,15 +59,20 @@ final class RandomStreamsTest {
         alice.write(
             permit(metadata.nodeId("s1"), known, ChunkOperation.WRITE),
             SealedChunk.random(0, 20 * BLOCK, BLOCK));
-        for (int i = 1; i <= CALLS; i++) {
-          call(alice, metadata.nodeId("s1"), i);
-        }
+        assertDoesNotThrow(() -> calls(alice, metadata.nodeId("s1"), directory), "-Dseed=" + SEED);
         reporter.publishEntry("seed " + SEED, done + " calls succeeded, refused: " + refusals);
-        assertTrue(done > CALLS / 10 && refusals.size() > 2, refusals::toString);
-        await().atMost(Duration.ofSeconds(20)).until(() -> leftovers(directory) == 0);
-        lookAround(alice, metadata.nodeId("s1"));
       }
     }
+  }
+
+  private void calls(ChunkCaller alice, int node, Path directory) {
+    for (int i = 1; i <= CALLS; i++) {
+      call(alice, node, i);
+    }
+    assertTrue(
+        done > CALLS / 10 && refusals.size() > 2, () -> done + " done, refused: " + refusals);
+    await().atMost(Duration.ofSeconds(20)).until(() -> leftovers(directory) == 0);
+    lookAround(alice, node);
   }
 
   private void call(ChunkCaller alice, int node, int number) {
@@ -78,7 +84,7 @@ final class RandomStreamsTest {
             permit(node, chunk, ChunkOperation.WRITE),
             permit(node, chunk(0), ChunkOperation.READ),
             SealedChunk.random(number, length, BLOCK));
-    String what = "seed " + SEED + ", call " + number + ": " + stream;
+    String what = "call " + number + ": " + stream;
     Optional<Throwable> failure = stream.send(alice.channel());
     if (failure.isEmpty()) {
       done++;

@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,10 +39,13 @@ final class ChunkTotalsTest {
   }
 
   @Test
-  void totalsAreThoseOfTheRows(TestReporter reporter) throws Exception {
+  void totalsAreThoseOfTheRows(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> changeAndCompare(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private void changeAndCompare(Random random) throws Exception {
     List<ChunkKey> there = new ArrayList<>();
     for (int opening = 0; opening < 3; opening++) {
       try (DataDirectory data = open()) {

@@ -169,10 +169,17 @@ public abstract class FileContract {
   }
 
   @Test
-  void randomWritesEndAsInAnArray(TestReporter reporter) throws Exception {
+  void randomWritesEndAsInAnArray(TestReporter reporter) {
     long seed = Long.getLong("seed", System.nanoTime());
     reporter.publishEntry("seed", String.valueOf(seed));
-    Random random = new Random(seed);
+    try {
+      writeAtRandom(new Random(seed));
+    } catch (AssertionError | DoorException e) { // a door may end the test with one of its own
+      throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void writeAtRandom(Random random) throws DoorException {
     byte[] expected = new byte[0];
     try (OpenFile file = door().open("file", Mode.CREATE)) {
       for (int i = 0; i < 40; i++) {
@@ -187,9 +194,9 @@ public abstract class FileContract {
           expected = Arrays.copyOf(expected, size);
         }
       }
-      assertArrayEquals(expected, file.read(0, expected.length + 1), "seed " + seed);
+      assertArrayEquals(expected, file.read(0, expected.length + 1));
     }
-    assertArrayEquals(expected, read("file"), "seed " + seed);
+    assertArrayEquals(expected, read("file"));
   }
 
   @Test

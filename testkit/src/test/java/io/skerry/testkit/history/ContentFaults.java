@@ -1,6 +1,7 @@
 package io.skerry.testkit.history;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.Skerry;
@@ -64,10 +65,13 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PluggedDisk disk)
   }
 
   /// No storage node lives afterwards.
-  void check(TestReporter reporter) throws Exception {
+  void check(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    SplittableRandom random = new SplittableRandom(seed);
+    assertDoesNotThrow(() -> check(reporter, new SplittableRandom(seed)), "-Dseed=" + seed);
+  }
+
+  private void check(TestReporter reporter, SplittableRandom random) throws Exception {
     List<Fault> faults = new ArrayList<>(List.of(Fault.values()).stream().limit(FAULTS).toList());
     try (ContentRun run = new ContentRun(cluster)) {
       run.start(random.split());

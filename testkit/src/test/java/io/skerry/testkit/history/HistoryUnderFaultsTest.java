@@ -37,19 +37,23 @@ class HistoryUnderFaultsTest {
   Path directory;
 
   @Test
-  void oneOrderExplainsWhatClientsSawWhileServersFailed(LocalCluster cluster, TestReporter reporter)
-      throws Exception {
-    assertTrue(check(cluster, reporter, CHANGING).fromFollowers() > 0);
+  void oneOrderExplainsWhatClientsSawWhileServersFailed(
+      LocalCluster cluster, TestReporter reporter) {
+    NameRun run = check(cluster, reporter, CHANGING);
+    assertTrue(run.fromFollowers() > 0, run.repetition() + ": no follower has answered");
   }
 
   @Test
   void oneOrderExplainsWhatClientsSawThatAnswerFromMemory(
-      LocalCluster cluster, TestReporter reporter) throws Exception {
-    long fromMemory = check(cluster, reporter, KEEPING).fromMemory();
-    assertTrue(fromMemory > KEEPING.operations() / 10, () -> "from memory: " + fromMemory);
+      LocalCluster cluster, TestReporter reporter) {
+    NameRun run = check(cluster, reporter, KEEPING);
+    long fromMemory = run.fromMemory();
+    assertTrue(
+        fromMemory > KEEPING.operations() / 10,
+        run.repetition() + ": only " + fromMemory + " from memory");
   }
 
-  private NameRun check(LocalCluster cluster, TestReporter reporter, Mix mix) throws Exception {
+  private NameRun check(LocalCluster cluster, TestReporter reporter, Mix mix) {
     NameRun run = new NameRun(cluster, mix, directory);
     run.check(reporter, (number, random) -> disturb(cluster, run, number, random));
     return run;

@@ -86,7 +86,7 @@ class HistoryUnderPartitionsTest {
   /// mixture. Comes before any clock has been wrong.
   @Test
   @Order(1)
-  void oneOrderExplainsContentsWhileServersAndDisksFail(TestReporter reporter) throws Exception {
+  void oneOrderExplainsContentsWhileServersAndDisksFail(TestReporter reporter) {
     try {
       ContentFaults.addNodes(cluster);
       new ContentFaults(cluster, network, disk.orElseThrow()).check(reporter);
@@ -99,7 +99,7 @@ class HistoryUnderPartitionsTest {
   /// tells them nothing that has ceased to be true, even if its clock is wrong, too.
   @Test
   @Order(2)
-  void oneOrderExplainsWhatClientsSawOnBothSides(TestReporter reporter) throws Exception {
+  void oneOrderExplainsWhatClientsSawOnBothSides(TestReporter reporter) {
     NameRun run =
         new NameRun(cluster, new Mix(NameRun.OPERATIONS, 150, 600, 0, 0, List.of()), directory);
     run.check(

@@ -1,6 +1,7 @@
 package io.skerry.testkit.history;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,6 +69,7 @@ final class NameRun {
     void make(int number, SplittableRandom random) throws Exception;
   }
 
+  private final long seed = Long.getLong("seed", new Random().nextLong());
   private final LocalCluster cluster;
   private final Mix mix;
   private final Path directory;
@@ -98,9 +100,17 @@ final class NameRun {
     awaitBegun(Math.min(mix.operations(), from + count));
   }
 
-  void check(TestReporter reporter, Fault fault) throws Exception {
-    long seed = Long.getLong("seed", new Random().nextLong());
+  /// What repeats the choices of this run.
+  String repetition() {
+    return "-Dseed=" + seed;
+  }
+
+  void check(TestReporter reporter, Fault fault) {
     reporter.publishEntry("seed", Long.toString(seed));
+    assertDoesNotThrow(() -> check(fault), repetition());
+  }
+
+  private void check(Fault fault) throws Exception {
     for (int i = 0; i <= mix.operations() / mix.inDirectory(); i++) {
       histories.add(new ArrayList<>());
     }
@@ -111,8 +121,7 @@ final class NameRun {
       List<Event<NameOperation, NameResult>> events = histories.get(i);
       Optional<String> violation = Linearizability.violation(new DirectoryModel(), events);
       keep(i, events, violation);
-      int at = i;
-      assertEquals(Optional.empty(), violation, () -> "-Dseed=" + seed + ", directory " + at);
+      assertEquals(Optional.empty(), violation, "directory " + i);
       answered += (int) events.stream().filter(event -> event.result().isPresent()).count();
     }
     int least = mix.operations() * 8 / 10;

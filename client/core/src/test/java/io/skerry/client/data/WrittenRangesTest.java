@@ -1,5 +1,6 @@
 package io.skerry.client.data;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.BitSet;
@@ -11,14 +12,17 @@ final class WrittenRangesTest {
   @Test
   void rangesOverlapWhereBitsDo() {
     long seed = Long.getLong("seed", System.nanoTime());
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> compareWithBits(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private static void compareWithBits(Random random) {
     WrittenRanges ranges = new WrittenRanges();
     BitSet bits = new BitSet();
     for (int i = 0; i < 20_000; i++) {
       int start = random.nextInt(300);
       int end = start + random.nextInt(12);
       boolean overlap = !bits.get(start, end).isEmpty();
-      assertEquals(overlap, ranges.overlap(start, end), "seed " + seed + ", step " + i);
+      assertEquals(overlap, ranges.overlap(start, end), "step " + i);
       if (overlap && random.nextInt(20) == 0) {
         ranges.clear();
         bits.clear();
@@ -26,7 +30,7 @@ final class WrittenRangesTest {
         ranges.add(start, end);
         bits.set(start, end);
       }
-      assertEquals(bits.length(), ranges.end(), "seed " + seed + ", step " + i);
+      assertEquals(bits.length(), ranges.end(), "step " + i);
       assertEquals(bits.isEmpty(), ranges.isEmpty());
     }
   }

@@ -1,5 +1,6 @@
 package io.skerry.client.nio;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -126,8 +127,12 @@ class AclMappingTest {
   }
 
   @Test
-  void everyListSaysTheSameAndComesBack() throws Exception {
+  void everyListSaysTheSameAndComesBack() {
     long first = Long.getLong("seed", System.nanoTime());
+    assertDoesNotThrow(() -> mapAndMapBack(first), "-Dseed=" + first);
+  }
+
+  private static void mapAndMapBack(long first) throws Exception {
     for (long seed = first; seed < first + 500; seed++) {
       List<AclEntry> list = random(new Random(seed));
       List<java.nio.file.attribute.AclEntry> shown = AclMapping.toNfs(list, false);
@@ -142,6 +147,10 @@ class AclMappingTest {
   @Test
   void whatIsTakenSaysTheSame() {
     long first = Long.getLong("seed", System.nanoTime());
+    assertDoesNotThrow(() -> takeOrRefuse(first), "-Dseed=" + first);
+  }
+
+  private static void takeOrRefuse(long first) {
     int taken = 0;
     for (long seed = first; seed < first + 5000; seed++) {
       Random random = new Random(seed);

@@ -1,5 +1,6 @@
 package io.skerry.client.nio;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -90,11 +91,14 @@ final class SkerryPathTest {
   @Test
   void pathsBehaveAsThoseOfUnix() {
     long seed = Long.getLong("seed", System.nanoTime());
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> compareAtRandom(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private void compareAtRandom(Random random) {
     for (int i = 0; i < 5_000; i++) {
       String one = random(random);
       String other = random(random);
-      String where = "seed " + seed + ": \"" + one + "\" and \"" + other + '"';
+      String where = '"' + one + "\" and \"" + other + '"';
       compare(where, path(one), path(other), Path.of(one), Path.of(other));
     }
   }

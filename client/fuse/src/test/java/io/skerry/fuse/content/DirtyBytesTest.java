@@ -1,6 +1,7 @@
 package io.skerry.fuse.content;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,7 +42,10 @@ final class DirtyBytesTest {
   void theLastWriterOfAByteWins(TestReporter reporter) {
     long seed = Long.getLong("seed", System.nanoTime());
     reporter.publishEntry("seed", String.valueOf(seed));
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> writeAtRandom(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private static void writeAtRandom(Random random) {
     for (int round = 0; round < 300; round++) {
       DirtyBytes waiting = new DirtyBytes();
       byte[] model = new byte[SPACE];
@@ -55,8 +59,8 @@ final class DirtyBytesTest {
         written.set(at, at + piece.length);
         check(waiting, model, written, random.nextInt(SPACE));
       }
-      assertEquals(written.cardinality(), waiting.bytes(), "seed " + seed);
-      assertEquals(written.length(), waiting.end(), "seed " + seed);
+      assertEquals(written.cardinality(), waiting.bytes());
+      assertEquals(written.length(), waiting.end());
       assertTaken(waiting, model, written);
     }
   }

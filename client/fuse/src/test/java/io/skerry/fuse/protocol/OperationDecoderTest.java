@@ -1,6 +1,7 @@
 package io.skerry.fuse.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -134,7 +135,10 @@ final class OperationDecoderTest {
   void noBytesBreakIt(TestReporter reporter) {
     long seed = Long.getLong("seed", System.nanoTime());
     reporter.publishEntry("seed", String.valueOf(seed));
-    Random random = new Random(seed);
+    assertDoesNotThrow(() -> decodeNoise(new Random(seed)), "-Dseed=" + seed);
+  }
+
+  private static void decodeNoise(Random random) {
     List<Opcode> opcodes = List.of(Opcode.values());
     for (int i = 0; i < 200_000; i++) {
       byte[] body = new byte[random.nextInt(120)];

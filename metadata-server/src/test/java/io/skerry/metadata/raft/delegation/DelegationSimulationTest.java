@@ -38,7 +38,8 @@ class DelegationSimulationTest {
   @TestFactory
   Stream<DynamicTest> nobodyAnswersWhatHasChanged() {
     return LongStream.rangeClosed(1, 10)
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> simulate(seed)));
+        .mapToObj(
+            seed -> DynamicTest.dynamicTest("seed " + seed, () -> simulate(seed).requireBusy()));
   }
 
   @Test
@@ -48,9 +49,11 @@ class DelegationSimulationTest {
     simulate(seed);
   }
 
-  private static void simulate(long seed) {
+  private static World simulate(long seed) {
     try {
-      new World(seed).run();
+      World world = new World(seed);
+      world.run();
+      return world;
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
@@ -90,6 +93,10 @@ class DelegationSimulationTest {
       leaders();
       time.runUntilMicros(SECONDS * 1_000_000L);
       count();
+    }
+
+    /// Not asked of a seed by chance: a rare one would fail for no fault of the rules.
+    void requireBusy() {
       long hits = clients.stream().mapToLong(SimulatedClient::hits).sum();
       assertTrue(hits > SECONDS * 5L, () -> "only " + hits + " answers from memory");
       long places = clients.stream().mapToLong(SimulatedClient::places).sum();

@@ -1,6 +1,7 @@
 package io.skerry.metadata.raft.log;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,8 @@ final class EntryLogTest {
 
   static Stream<Long> seeds() {
     return Stream.concat(
-        Stream.iterate(1L, seed -> seed + 1).limit(10), Stream.of(System.nanoTime()));
+        Stream.iterate(1L, seed -> seed + 1).limit(10),
+        Stream.of(Long.getLong("seed", System.nanoTime())));
   }
 
   /// What the log should hold.
@@ -64,8 +66,11 @@ final class EntryLogTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyPowerCutLeavesTheLogBeforeOrAfterAWrite(long seed) throws IOException {
-    SplittableRandom random = new SplittableRandom(seed);
+  void everyPowerCutLeavesTheLogBeforeOrAfterAWrite(long seed) {
+    assertDoesNotThrow(() -> changeAndCut(new SplittableRandom(seed)), "-Dseed=" + seed);
+  }
+
+  private void changeAndCut(SplittableRandom random) throws IOException {
     Path live = folder.resolve("live");
     Model model = new Model(1, List.of());
     EntryLog log = EntryLog.open(live, SMALL);
@@ -75,7 +80,7 @@ final class EntryLogTest {
       if (random.nextInt(4) == 0) {
         Path cut = torn(before, bytes(live), random);
         try (EntryLog found = EntryLog.open(cut, SMALL)) {
-          assertTrue(model.sameAs(found) || next.sameAs(found), "seed " + seed + " step " + step);
+          assertTrue(model.sameAs(found) || next.sameAs(found), "step " + step);
           assertUsable(found);
         }
         delete(cut);
@@ -85,7 +90,7 @@ final class EntryLogTest {
         log.close();
         log = EntryLog.open(live, SMALL);
       }
-      assertTrue(model.sameAs(log), "seed " + seed + " step " + step);
+      assertTrue(model.sameAs(log), "step " + step);
     }
     log.close();
     assertTrue(bytes(live).size() < 20, "files are used again");
