@@ -65,6 +65,9 @@ final class Settings {
   private static final long MEMORY_MIN = 4L << 20;
   private static final long MEMORY_MAX = 64L << 20;
 
+  /// Some 140,000 files.
+  private static final long METADATA_MAX = 256L << 20;
+
   private final String cluster;
   private final Configuration configuration;
 
@@ -182,7 +185,7 @@ final class Settings {
   /// would answer.
   private long metadataCache(ClientConfig profile) {
     long heapShare = Runtime.getRuntime().maxMemory() / 16;
-    long usual = Math.max(MEMORY_MIN, Math.min(MEMORY_MAX, heapShare));
+    long usual = Math.max(MEMORY_MIN, Math.min(METADATA_MAX, heapShare));
     return configuration.getLongBytes(
         key(METADATA_CACHE), Math.max(profile.metadataCacheBytes(), usual));
   }

@@ -28,6 +28,16 @@ public final class ServerJvm {
           "-Dio.netty.leakDetection.level=disabled",
           "-XX:+ExitOnOutOfMemoryError");
 
+  /// A metadata server's commands and calls are many and deep. Compiled in large pieces, each turn
+  /// of the load has them compiled again for seconds; and a collection of garbage stops every
+  /// caller, so there should be few from the start (ADR 0112).
+  private static final List<String> METADATA =
+      List.of(
+          "-XX:FreqInlineSize=100",
+          "-XX:InlineSmallCode=800",
+          "-XX:MaxInlineLevel=9",
+          "-XX:InitialRAMPercentage=100");
+
   /// Many small servers share a machine: one thread collects garbage.
   private static final String COLLECTOR = "-XX:+UseSerialGC";
 
@@ -123,6 +133,9 @@ public final class ServerJvm {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx" + shell.variable("SKERRY_SERVER_HEAP").orElse(HEAP_DEFAULT));
     command.addAll(FLAGS);
+    if (role == ServerRole.METADATA) {
+      command.addAll(METADATA);
+    }
     if (!chosen(own, COLLECTOR_CHOSEN)) {
       command.add(COLLECTOR);
     }
