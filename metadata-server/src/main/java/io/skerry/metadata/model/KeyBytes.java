@@ -1,15 +1,9 @@
 package io.skerry.metadata.model;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Writes the bytes of keys, big-endian.
 final class KeyBytes {
-  private static final VarHandle INTS =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-
   private byte[] bytes;
   private int length;
 
@@ -23,9 +17,10 @@ final class KeyBytes {
   }
 
   KeyBytes int32(int value) {
-    room(Integer.BYTES);
-    INTS.set(bytes, length, value);
-    length += Integer.BYTES;
+    room(4);
+    for (int shift = 24; shift >= 0; shift -= 8) {
+      bytes[length++] = (byte) (value >>> shift);
+    }
     return this;
   }
 

@@ -1,8 +1,5 @@
 package io.skerry.metadata.model;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// The place of a row: a table and bytes that sort as the table is scanned. Built by the `key`
@@ -12,9 +9,6 @@ import java.util.Arrays;
 // Handed over, not changed, compared by content; the parameter types what a reader answers.
 @SuppressWarnings("UnusedTypeParameter")
 public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
-  private static final VarHandle INTS =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-
   /// 2^64 by the golden ratio.
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -60,7 +54,8 @@ public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
     long hash = (table.number() + 1) * GOLDEN;
     int at = 0;
     for (; at <= bytes.length - Integer.BYTES; at += Integer.BYTES) {
-      hash = (hash + (int) INTS.get(bytes, at)) * GOLDEN;
+      int word = (bytes[at] << 24) + (bytes[at + 1] << 16) + (bytes[at + 2] << 8) + bytes[at + 3];
+      hash = (hash + word) * GOLDEN;
     }
     for (; at < bytes.length; at++) {
       hash = (hash + bytes[at]) * GOLDEN;
