@@ -27,7 +27,7 @@ import org.rocksdb.WriteBatch;
 /// database gets only what is left of that. One thread adds, any may read. Keys are put in order by
 /// who scans their table, so an entry is applied without comparing any.
 final class RecentRows {
-  /// Some thousand changes: writing them takes a few milliseconds.
+  /// Some thousand changes: they are written before those who were answered come back.
   static final int BYTES_MAX = 512 << 10;
 
   /// What a change takes beside its key and value.

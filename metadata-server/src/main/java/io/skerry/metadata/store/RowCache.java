@@ -38,8 +38,9 @@ final class RowCache {
           .build();
 
   /// Hashes of keys that were read from a database lately, the doorkeeper of TinyLFU (Einziger,
-  /// Friedman, Manes, 2017). Most rows that a command reads are read once, and would only be copied
-  /// by the collector until they are pushed out. Without a lock: a lost hash costs one read.
+  /// Friedman, Manes, 2017). Most rows are read once or twice, by a look and by the change that
+  /// follows it, and would only be copied by the collector until they are pushed out. The lowest
+  /// bit says that it was twice. Without a lock: a lost hash costs one read.
   private static final int[] SEEN = new int[1 << 16];
 
   /// Readers that are about to put a row in.
@@ -85,7 +86,7 @@ final class RowCache {
         .filter(kept -> kept.index() <= view);
   }
 
-  /// Decodes what a view of this index has read, and keeps it if it is still so and was read
+  /// Decodes what a view of this index has read, and keeps it if it is still so and was read twice
   /// before.
   ///
   /// @param value null: there is no such row

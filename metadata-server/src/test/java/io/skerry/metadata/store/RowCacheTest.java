@@ -64,13 +64,15 @@ final class RowCacheTest {
         .orElse(UNKNOWN);
   }
 
-  private RowCache.Kept readTwice(RowKey<?> key, byte @Nullable [] value, long view) {
+  private RowCache.Kept readThrice(RowKey<?> key, byte @Nullable [] value, long view) {
+    cache.decode(key, value, view);
     cache.decode(key, value, view);
     return cache.decode(key, value, view);
   }
 
   @Test
-  void whatIsReadOnceIsNotKept() {
+  void whatIsReadTwiceIsNotKept() {
+    cache.decode(key(1), stored(5, row(1, 50)), 5);
     cache.decode(key(1), stored(5, row(1, 50)), 5);
     assertEquals(UNKNOWN, known(cache, 1, 5));
     cache.decode(key(1), stored(5, row(1, 50)), 5);
@@ -80,7 +82,7 @@ final class RowCacheTest {
   @Test
   void aRowIsForViewsThatAreNotOlderThanItsLastChange() {
     cache.begin(5);
-    assertEquals(Optional.of(row(1, 50)), readTwice(key(1), stored(5, row(1, 50)), 7).row());
+    assertEquals(Optional.of(row(1, 50)), readThrice(key(1), stored(5, row(1, 50)), 7).row());
     assertEquals(row(1, 50).toString(), known(cache, 1, 5));
     assertEquals(row(1, 50).toString(), known(cache, 1, 9));
     assertEquals(UNKNOWN, known(cache, 1, 4));
@@ -91,11 +93,11 @@ final class RowCacheTest {
   void whatWasReadBeforeAChangeIsNotKeptAfterIt() {
     cache.begin(6);
     cache.remove(key(1));
-    readTwice(key(1), stored(5, row(1, 50)), 5);
+    readThrice(key(1), stored(5, row(1, 50)), 5);
     assertEquals(UNKNOWN, known(cache, 1, 5));
-    readTwice(key(2), null, 5);
+    readThrice(key(2), null, 5);
     assertEquals(UNKNOWN, known(cache, 2, 5));
-    readTwice(key(1), stored(6, row(1, 60)), 6);
+    readThrice(key(1), stored(6, row(1, 60)), 6);
     cache.begin(7);
     cache.remove(key(1));
     assertEquals(UNKNOWN, known(cache, 1, 7));
@@ -104,8 +106,8 @@ final class RowCacheTest {
   @Test
   void whoReadsARowAgainFindsItAsItWasChangedLast() {
     cache.begin(5);
-    readTwice(key(1), stored(4, row(1, 40)), 5);
-    readTwice(key(2), null, 5);
+    readThrice(key(1), stored(4, row(1, 40)), 5);
+    readThrice(key(2), null, 5);
     assertEquals(ABSENT, known(cache, 2, 6));
     cache.begin(7);
     cache.put(key(1), stored(7, row(1, 70)));

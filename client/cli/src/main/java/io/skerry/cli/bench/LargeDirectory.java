@@ -5,11 +5,12 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// What one huge directory costs: its own user, others while it is listed, and whoever lists the
-/// few names that are left among the deleted ones.
+/// What one huge directory costs: its own user, others while it is listed or emptied, and whoever
+/// lists the few names that are left among the deleted ones.
 record LargeDirectory(int count) implements BenchRun.Phases {
   private static final int THREADS = 250;
   private static final int KEPT = 100;
@@ -44,17 +45,7 @@ record LargeDirectory(int count) implements BenchRun.Phases {
     run.phase("others_alone", timed, 0, each(run.at("alone"), create));
     Phase.Operation listAll = listing(run, "large", count + KEPT);
     run.phase("large_list", once, 0, listAll);
-    FutureTask<Boolean> listed = new FutureTask<>(() -> listAll.run(0, 0));
-    Thread.ofPlatform().daemon().start(listed);
-    Phase.Operation other = each(run.at("beside"), create);
-    run.phase(
-        "others_beside",
-        new Phase.Limits(1, SECONDS_MAX, Integer.MAX_VALUE),
-        0,
-        (t, i) -> !listed.isDone() && other.run(t, i));
-    if (listed.state() == Future.State.FAILED) {
-      throw Failure.of("listing: " + listed.exceptionNow().getMessage());
-    }
+    beside(run, "others_beside", () -> listAll.run(0, 0));
     run.phase(
         "large_rename",
         once,
@@ -63,11 +54,47 @@ record LargeDirectory(int count) implements BenchRun.Phases {
           files.rename(run.at("large"), run.at("moved"), false);
           return true;
         });
-    run.phase("large_delete", all, 0, each(run.at("moved/"), files::delete));
+    empty(run);
     run.phase("emptied_first", once, 0, listing(run, "moved", KEPT));
     for (int round = 0; round < 3; round++) {
       run.phase("emptied_list", timed, 0, listing(run, "moved", KEPT));
       run.phase("fresh_list", timed, 0, listing(run, "fresh", KEPT));
+    }
+  }
+
+  /// One half is deleted beside another caller, the rest alone.
+  private void empty(BenchRun run) throws IOException, InterruptedException {
+    int all = count / THREADS;
+    int half = (all + 1) / 2;
+    Phase.Limits limits = new Phase.Limits(THREADS, SECONDS_MAX, half);
+    Phase.Operation delete = each(run.at("moved/"), run.files()::delete);
+    beside(
+        run,
+        "others_deleting",
+        () -> {
+          Phase.Measured deleted = new Phase("large_delete", limits, delete).run();
+          if (deleted.errors() > 0) {
+            throw Failure.of(deleted.errors() + " errors: " + deleted.failure());
+          }
+          return deleted;
+        });
+    run.phase("large_delete", limits, 0, (t, i) -> half + i < all && delete.run(t, half + i));
+  }
+
+  /// Measures one thread that makes files as long as some work lasts.
+  private static void beside(BenchRun run, String phase, Callable<?> work)
+      throws IOException, InterruptedException {
+    FutureTask<?> task = new FutureTask<>(work);
+    Thread.ofPlatform().daemon().start(task);
+    Phase.Operation other =
+        each(run.at(phase), path -> run.files().create(path, CreateOptions.defaults()).close());
+    run.phase(
+        phase,
+        new Phase.Limits(1, SECONDS_MAX, Integer.MAX_VALUE),
+        0,
+        (t, i) -> !task.isDone() && other.run(t, i));
+    if (task.state() == Future.State.FAILED) {
+      throw Failure.of(phase + ": " + task.exceptionNow().getMessage());
     }
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,17 @@ final class ServerJvmTest {
     assertFalse(command("-Xss1m -XX:Tier4InvocationThreshold=5000").contains(QUICK));
     assertTrue(command("-XX:+UseZGC").contains(QUICK));
     assertFalse(command("-XX:+UseZGC").contains("-XX:+UseSerialGC"));
+  }
+
+  @Test
+  void theLauncherStartsMetadataServersWithTheSameTuning() throws IOException {
+    Files.createDirectories(home.resolve("lib").resolve("metadata"));
+    List<String> own = new ArrayList<>(ServerJvm.command(shell, ServerRole.METADATA, List.of()));
+    own.removeAll(command());
+    own.removeIf(word -> !word.startsWith("-XX:"));
+    String launcher = Files.readString(Path.of("../../deploy/src/dist/bin/skerry"));
+    assertFalse(own.isEmpty());
+    assertTrue(launcher.contains("'" + String.join(" ", own) + "'"), own::toString);
   }
 
   @Test

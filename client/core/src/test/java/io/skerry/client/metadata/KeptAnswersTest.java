@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// P2: with a mark goes every answer that hangs on it, and the service is told of a mark only when
@@ -62,6 +63,21 @@ final class KeptAnswersTest {
     assertEquals(KeptAnswers.TOPIC_MAX, answers.about(Questions.topic(colliding(0, 0))).size());
     assertTrue(answers.get(colliding(0, 0)).isEmpty());
     assertEquals(Set.of(0L), answers.marks().takeForgotten().keySet());
+  }
+
+  @Test
+  void theWayThatAnswersShareIsCountedOnce() {
+    KeptAnswers shared = new KeptAnswers(1 << 20);
+    KeptAnswers apart = new KeptAnswers(1 << 20);
+    for (long number = 0; number < 5_000; number++) {
+      Message question = FileRef.newBuilder().setBase(number).build();
+      KeptAnswers.Term term = new KeptAnswers.Term(1, 1, 0, 0);
+      shared.put(question, question, LongStream.range(0, 10).boxed().toList(), term);
+      List<Long> own = LongStream.range(10 * number, 10 * number + 10).boxed().toList();
+      apart.put(question, question, own, term);
+      assertTrue(Math.max(shared.bytes(), apart.bytes()) <= 1 << 20);
+    }
+    assertTrue(shared.all().size() > 3 * apart.all().size() / 2);
   }
 
   /// Those of one base have the same topic.

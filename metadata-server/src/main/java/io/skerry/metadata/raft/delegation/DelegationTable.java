@@ -86,6 +86,7 @@ public final class DelegationTable {
   public synchronized void cease() {
     open = false;
     leases.values().forEach(lease -> quietUntilNanos = lease.endOr(quietUntilNanos));
+    grants.clear(leases.values());
     List.copyOf(leases.values()).forEach(this::drop);
     List.copyOf(waits).forEach(this::finish);
   }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.delegation;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class Grants {
     return holders.getOrDefault(subject, Set.of());
   }
 
+  /// @param grant its number, which all of them share
   void add(Lease lease, Set<Subject> subjects, Long grant) {
     for (Subject subject : subjects) {
       if (lease.held.put(subject, grant) == null) {
@@ -75,5 +77,12 @@ final class Grants {
     }
     holders.remove(lease);
     return holders.size() == 1 ? holders.iterator().next().alone : holders;
+  }
+
+  /// Of all leases, faster than one subject after the other.
+  void clear(Collection<Lease> all) {
+    all.forEach(lease -> lease.held.clear());
+    holders.clear();
+    total = 0;
   }
 }
