@@ -73,7 +73,7 @@ final class SessionRestTest {
     for (int i = 0; i < 5_000; i++) {
       RequestId next = session.begin();
       open.add(next);
-      assertEquals(open.getFirst().getNumber(), next.getAnsweredBelow());
+      assertEquals(open.get(0).getNumber(), next.getAnsweredBelow());
       while (!open.isEmpty() && (open.size() > 20 || random.nextInt(3) == 0)) {
         session.answered(open.remove(random.nextInt(open.size())));
       }
