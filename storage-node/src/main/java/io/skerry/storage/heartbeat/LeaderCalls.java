@@ -1,5 +1,6 @@
 package io.skerry.storage.heartbeat;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
@@ -12,6 +13,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.storage.transfer.PeerChannels;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -38,6 +40,12 @@ final class LeaderCalls {
     while (true) {
       try {
         return call.apply(stub());
+      } catch (RejectedExecutionException e) {
+        // The threads of the channels have ended under a last call; uncaught, that ends in failure.
+        throw Status.UNAVAILABLE
+            .withDescription("this node is stopping")
+            .withCause(e)
+            .asRuntimeException();
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
         attempts--;
