@@ -44,8 +44,9 @@
     <class-path.phase>none</class-path.phase>
 
     <!-- What RocksDB, Netty and JRaft need from a current JVM; shipped launchers use the same flags. What tests give to
-         the common pool waits for servers: by default it has one thread on two cores, for all classes together. -->
-    <test.flags>-Xmx512m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
+         the common pool waits for servers: by default it has one thread on two cores, for all classes together. Compiled in
+         small pieces: the optimising compiler would take one of the two for minutes. -->
+    <test.flags>-Xmx512m -XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
 
     <!-- What finds bugs while it compiles, for half of the time that compiling takes. -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>

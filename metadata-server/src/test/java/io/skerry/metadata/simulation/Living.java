@@ -16,35 +16,17 @@ import java.util.function.Predicate;
 /// What the model's tree holds at one moment, in lists to draw from.
 final class Living {
   /// So far back files without a name are looked for, or a step would cost more with every one.
-  private static final int RECENT_NODES = 2_000;
+  private static final int RECENT_NODES = 1_000;
 
   final List<ModelNode> all;
   private final Map<FileType, List<ModelNode>> byType = new HashMap<>();
   private final Map<String, ModelNode> linksByText = new HashMap<>();
-
-  /// Files that somebody has open and that have no name.
-  final List<ModelNode> nameless;
+  private final ModelTree model;
 
   Living(ModelTree model) {
-    this(
-        model.root,
-        model.nodes.tailMap(model.nodes.lastKey() - RECENT_NODES).values().stream()
-            .filter(Living::nameless)
-            .toList());
-  }
-
-  Living(ModelNode root) {
-    this(root, List.of());
-  }
-
-  private static boolean nameless(ModelNode node) {
-    return node.limbo && node.homes.isEmpty() && node.key != 0;
-  }
-
-  private Living(ModelNode root, List<ModelNode> nameless) {
-    this.nameless = nameless;
+    this.model = model;
     Set<ModelNode> found = new LinkedHashSet<>();
-    collect(root, found);
+    collect(model.root, found);
     all = List.copyOf(found);
     for (ModelNode node : all) {
       byType.computeIfAbsent(node.type, type -> new ArrayList<>()).add(node);
@@ -57,6 +39,13 @@ final class Living {
   private static void collect(ModelNode node, Set<ModelNode> found) {
     found.add(node);
     node.children.values().forEach(child -> collect(child, found));
+  }
+
+  /// Files that somebody has open and that have no name.
+  List<ModelNode> nameless() {
+    return model.nodes.tailMap(model.nodes.lastKey() - RECENT_NODES).values().stream()
+        .filter(node -> node.limbo && node.homes.isEmpty() && node.key != 0)
+        .toList();
   }
 
   List<ModelNode> of(FileType type) {

@@ -61,7 +61,7 @@ final class ModelNode {
 
   /// A directory that names it; none of the root and of what is gone.
   Optional<ModelNode> parent() {
-    return homes.stream().findFirst();
+    return homes.isEmpty() ? Optional.empty() : Optional.of(homes.getFirst());
   }
 
   boolean directory() {

@@ -72,7 +72,8 @@ final class ModelTrash {
   /// A directory has got other rights or another place.
   void changed(ModelNode directory) {
     for (Thing thing : things.values()) {
-      thing.doubtful |= way(thing.home).filter(way -> way.contains(directory)).isPresent();
+      thing.doubtful =
+          thing.doubtful || way(thing.home).filter(way -> way.contains(directory)).isPresent();
     }
   }
 

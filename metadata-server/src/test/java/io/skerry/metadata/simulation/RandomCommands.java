@@ -247,10 +247,9 @@ final class RandomCommands {
       return new Unlink(now, caller, at.freeSpot());
     }
     List<ModelNode> own = files.stream().filter(node -> node.uid == caller.uid()).toList();
+    List<ModelNode> nameless = chance(8) ? living.nameless() : List.of();
     ModelNode file =
-        !living.nameless.isEmpty() && chance(8)
-            ? pick(living.nameless)
-            : pick(own.isEmpty() || chance(5) ? files : own);
+        !nameless.isEmpty() ? pick(nameless) : pick(own.isEmpty() || chance(5) ? files : own);
     long version = chance(4) ? file.version + (chance(3) ? 1 : 0) : 0;
     return new CommitFile(
         now,

@@ -14,8 +14,9 @@ record RandomHolds(Set<Long> open) implements Holds {
 
   /// Somebody opens a file, or closes one.
   void openAndClose(ModelTree model, Random random) {
-    List<ModelNode> files = new Living(model.root).those(node -> node.key != 0);
-    if (!files.isEmpty() && random.nextInt(3) == 0) {
+    List<ModelNode> files =
+        random.nextInt(3) == 0 ? new Living(model).those(node -> node.key != 0) : List.of();
+    if (!files.isEmpty()) {
       open.add(files.get(random.nextInt(files.size())).id);
     }
     if (open.size() > OPEN_MAX) {

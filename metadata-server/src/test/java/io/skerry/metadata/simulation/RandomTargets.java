@@ -59,8 +59,10 @@ final class RandomTargets {
 
   FileTarget some(FileType type) {
     List<ModelNode> fitting = living.of(type);
-    if (type == FileType.REGULAR && !living.nameless.isEmpty() && chance(20)) {
-      return number(pick(living.nameless));
+    List<ModelNode> nameless =
+        type == FileType.REGULAR && chance(20) ? living.nameless() : List.of();
+    if (!nameless.isEmpty()) {
+      return number(pick(nameless));
     }
     return fitting.isEmpty() || chance(12) ? any() : target(node(fitting));
   }

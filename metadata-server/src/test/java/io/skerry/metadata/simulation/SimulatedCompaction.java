@@ -137,8 +137,7 @@ final class SimulatedCompaction {
     }
     Extent first = plan.extents().get(0);
     List<Extent> now =
-        scene.store().all(Extent.class).stream()
-            .filter(extent -> extent.inode().equals(first.inode()))
+        scene.store().scan(Extent.of(first.namespace(), first.inode()), 1 << 20).stream()
             .filter(extent -> extent.offset() >= first.offset())
             .limit(plan.extents().size())
             .toList();

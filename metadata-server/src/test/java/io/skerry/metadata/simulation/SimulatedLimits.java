@@ -94,7 +94,7 @@ final class SimulatedLimits {
   }
 
   private List<ModelNode> files() {
-    return new Living(model.root).of(FileType.REGULAR);
+    return new Living(model).of(FileType.REGULAR);
   }
 
   /// What adds something is refused by a quota that is short by one, and done under one that just

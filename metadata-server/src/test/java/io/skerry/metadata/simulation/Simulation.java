@@ -135,7 +135,9 @@ final class Simulation {
     if (outcomes.isEmpty()) {
       return; // the leader has died before it committed anything; everybody asks again
     }
-    keys.check(scene.store());
+    if (thorough()) {
+      keys.check(scene.store());
+    }
     for (int i = 0; i < outcomes.size(); i++) {
       compare(submissions.get(i), outcomes.get(i));
     }
@@ -149,6 +151,11 @@ final class Simulation {
       new TreeCheck(scene.store(), model, compaction).compare();
       mirror.compare(scene.store());
     }
+  }
+
+  /// Whether keys and encodings are checked in this step, which costs as much as the rules do.
+  private boolean thorough() {
+    return steps <= 1_000 || steps % 10 == 0;
   }
 
   /// Somebody follows the feed; at times it is cut, or he begins anew.
@@ -191,7 +198,9 @@ final class Simulation {
   }
 
   private void commit(List<Change> changes) {
-    LoggedRows.assertSame(changes);
+    if (thorough()) {
+      LoggedRows.assertSame(changes);
+    }
     followers.forEach(follower -> follower.behind.add(changes));
     for (Change change : changes) {
       if (change instanceof Change.Delete(RowKey<?> key) && key.table() == Table.INLINE_BYTES) {

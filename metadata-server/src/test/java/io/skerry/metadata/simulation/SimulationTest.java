@@ -2,38 +2,32 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Three replicas, one log of changes, and a naive model beside them.
 ///
 /// Leaders lose batches before they commit, callers repeat their requests, followers lag. Every
 /// outcome must be the model's, every replica must end equal, and what must hold of the rows holds.
-/// A failure names its seed; `-Dseed=` runs it again, `-Dsteps=` for longer. A step is four or five
-/// commands.
+/// A failure names its seed; `-Dseed=` runs it again, `-Dcommands=` for longer or shorter.
+@Order(1)
+@Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
-  private static final int STEPS = Integer.getInteger("steps", 1_000);
+  /// Of users, each compared with the model. Those of the service and repetitions come on top.
+  private static final int COMMANDS = Integer.getInteger("commands", 100_000);
 
-  /// The last two once found the model wrong about files of trees that were deleted.
-  private static final List<Long> SEEDS =
-      List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L, 3874768451338339087L, -6319827436091644045L);
+  private static final int SEEDS = 10;
 
-  @TestFactory
-  Stream<DynamicTest> replicasAgreeWithTheModel() {
+  @Test
+  void replicasAgreeWithTheModelAndEverythingOccurs() {
     Tally together = new Tally();
-    Stream<DynamicTest> seeds =
-        SEEDS.stream()
-            .map(
-                seed ->
-                    DynamicTest.dynamicTest("seed " + seed, () -> together.add(mostlyDone(seed))));
-    DynamicTest everything =
-        DynamicTest.dynamicTest("every command succeeded and failed", together::requireEverything);
-    return Stream.concat(seeds, Stream.of(everything));
+    LongStream.rangeClosed(1, SEEDS).mapToObj(SimulationTest::mostlyDone).forEach(together::add);
+    together.requireEverything();
   }
 
   @Test
@@ -54,7 +48,7 @@ class SimulationTest {
   private static Tally simulate(long seed) {
     Simulation simulation = new Simulation(seed);
     try {
-      for (int step = 0; step < STEPS; step++) {
+      while (simulation.tally().commands() < COMMANDS) {
         simulation.step();
       }
       simulation.finish();

@@ -50,10 +50,11 @@ public final class MemoryStore implements StateReader {
   }
 
   /// All rows of one kind in key order.
+  @SuppressWarnings("unchecked") // all rows of a table are of one kind
   public <R extends Row> List<R> all(Class<R> type) {
     for (NavigableMap<RowKey<?>, Row> table : tables.values()) {
       if (!table.isEmpty() && type.isInstance(table.firstEntry().getValue())) {
-        return table.values().stream().<R>map(type::cast).toList();
+        return (List<R>) List.copyOf(table.values());
       }
     }
     return List.of();
