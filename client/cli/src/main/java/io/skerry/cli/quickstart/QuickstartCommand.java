@@ -89,7 +89,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     step("Storing " + tree.root() + " as " + TARGET + ", as user alice");
     Clients.Answer stored = clients.run("alice", tree.put(TARGET));
     terminal.step("   " + stored.orFail());
-    if (tree.hasPrivateFiles()) {
+    if (tree.hasPrivateParts()) {
       clients.run("alice", "chmod", "-R", "a+rX", TARGET).orFail();
     }
   }

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ final class SampleTree {
   private final Path root;
   private final SortedMap<String, String> digests;
 
-  private SampleTree(Path root) throws IOException {
+  SampleTree(Path root) throws IOException {
     this.root = root;
     this.digests = digests(root);
   }
@@ -73,10 +75,11 @@ final class SampleTree {
   }
 
   /// Whether other users could not read all of it.
-  boolean hasPrivateFiles() throws IOException {
-    for (String name : digests.keySet()) {
-      if (!Files.getPosixFilePermissions(root.resolve(name))
-          .contains(PosixFilePermission.OTHERS_READ)) {
+  boolean hasPrivateParts() throws IOException {
+    for (Path part : parts(root)) {
+      Set<PosixFilePermission> rights = Files.getPosixFilePermissions(part);
+      if (!rights.contains(PosixFilePermission.OTHERS_READ)
+          || (Files.isDirectory(part) && !rights.contains(PosixFilePermission.OTHERS_EXECUTE))) {
         return true;
       }
     }
@@ -101,30 +104,30 @@ final class SampleTree {
 
   private static SortedMap<String, String> digests(Path root) throws IOException {
     SortedMap<String, String> digests = new TreeMap<>();
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-            return excluded(directory) && !directory.equals(root)
-                ? FileVisitResult.SKIP_SUBTREE
-                : FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            // In a linked work tree, .git is a file.
-            if (attributes.isRegularFile() && !excluded(file)) {
-              digests.put(root.relativize(file).toString(), digest(file));
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    for (Path part : parts(root)) {
+      if (Files.isRegularFile(part)) {
+        digests.put(root.relativize(part).toString(), digest(part));
+      }
+    }
     if (digests.isEmpty()) {
       throw Failure.of(root + ": holds no files");
     }
     return digests;
+  }
+
+  /// A directory, and the directories and regular files below it that are stored.
+  private static List<Path> parts(Path directory) throws IOException {
+    List<Path> parts = new ArrayList<>(List.of(directory));
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, it -> !excluded(it))) {
+      for (Path entry : entries) {
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+          parts.addAll(parts(entry));
+        } else if (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
+          parts.add(entry);
+        }
+      }
+    }
+    return parts;
   }
 
   private static boolean excluded(Path path) {

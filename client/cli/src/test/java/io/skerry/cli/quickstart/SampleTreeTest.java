@@ -2,41 +2,39 @@ package io.skerry.cli.quickstart;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
-import io.skerry.cli.shell.Terminal;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/// The quickstart's second user must be let in wherever the checkout would keep him out.
 final class SampleTreeTest {
-  @TempDir Path sources = Path.of("");
+  @TempDir private Path root;
 
-  @Test
-  void linkedWorkTreeIsComparedWithoutItsGitFile() throws IOException {
-    Path distribution = Files.createDirectories(sources.resolve("deploy/target/skerry"));
-    Files.createFile(sources.resolve("deploy/pom.xml"));
-    Files.writeString(sources.resolve(".git"), "gitdir: elsewhere");
-    Files.writeString(distribution.resolve("built"), "not a source");
-    Path copy = Files.createDirectories(sources.resolve("target/copy/deploy"));
-    Files.createFile(copy.resolve("pom.xml"));
+  @ParameterizedTest
+  @CsvSource({
+    "file, rw-r--r--, false",
+    "file, rw-------, true",
+    "empty, rwx--x--x, true",
+    "empty, rwxr--r--, true",
+    "., rwx------, true",
+    "target, rwx------, false"
+  })
+  void whatOthersCannotReadIsNoticed(String name, String rights, boolean noticed)
+      throws IOException {
+    Files.createFile(root.resolve("file"));
+    Files.createDirectory(root.resolve("empty"));
+    Files.createDirectory(root.resolve("target"));
+    for (String each : List.of(".", "file", "empty", "target")) {
+      Files.setPosixFilePermissions(
+          root.resolve(each),
+          PosixFilePermissions.fromString(each.equals(name) ? rights : "rwxr-xr-x"));
+    }
 
-    SampleTree tree = SampleTree.choose(shell(distribution));
-
-    assertEquals(1, tree.fileCount());
-    assertEquals(List.of(), tree.differences(sources.resolve("target/copy")));
-  }
-
-  private Shell shell(Path distribution) {
-    Terminal terminal =
-        new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false);
-    return new Shell(
-        new Globals(), terminal, Map.of(), sources, sources, Optional.of(distribution));
+    assertEquals(noticed, new SampleTree(root).hasPrivateParts());
   }
 }
