@@ -57,6 +57,12 @@ public final class DevFailover implements Callable<Integer> {
       description = "Stop it in order (SIGTERM); time the longest pause between two successes.")
   private boolean planned;
 
+  @Option(
+      names = "--settle",
+      paramLabel = "SECONDS",
+      description = "Load before each try, while new servers compile (default: 0).")
+  private int settleSeconds;
+
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
@@ -69,13 +75,16 @@ public final class DevFailover implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (tries < 1 || tries > TRIES_MAX || threads < 2 || threads > THREADS_MAX) {
       throw Failure.usage(
           "--tries must be between 1 and "
               + TRIES_MAX
               + ", --threads between 2 and "
               + THREADS_MAX);
+    }
+    if (settleSeconds < 0) {
+      throw Failure.usage("--settle must not be negative");
     }
     LocalCluster cluster = directory.cluster(shell);
     cluster.layout().readOrFail();
@@ -89,6 +98,7 @@ public final class DevFailover implements Callable<Integer> {
       try (load) {
         for (int i = 0; i < tries; i++) {
           awaitWell(admin, load);
+          Thread.sleep(Duration.ofSeconds(settleSeconds));
           outages.add(kill(cluster, load));
         }
         awaitWell(admin, load);

@@ -36,6 +36,7 @@ public final class MetadataRouter {
 
   private final Channels channels;
   private final ToldServers servers;
+  private final StandbyConnections standby;
   private final LeaderHints hints;
   private final Duration callTimeout;
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
@@ -47,6 +48,7 @@ public final class MetadataRouter {
       Channels channels, List<String> servers, LeaderHints hints, Duration callTimeout) {
     this.channels = channels;
     this.servers = new ToldServers(servers, hints);
+    this.standby = new StandbyConnections(channels, this.servers);
     this.hints = hints;
     this.callTimeout = callTimeout;
   }
@@ -77,6 +79,7 @@ public final class MetadataRouter {
         if (servers.stale()) {
           refresh(server);
         }
+        standby.answered();
         return reply;
       } catch (StatusRuntimeException e) {
         verdict = Verdict.of(e);

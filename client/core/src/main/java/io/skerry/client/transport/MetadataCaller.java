@@ -47,6 +47,11 @@ public final class MetadataCaller {
     return channel;
   }
 
+  /// Begins to connect, unless it is connected.
+  public void connect() {
+    channel.getState(/* requestConnection= */ true);
+  }
+
   /// Makes a call and waits for its answer.
   ///
   /// @param behalf whom it is made for; empty: the client itself

@@ -81,6 +81,25 @@ final class RoutingTest {
     assertEquals(1, otherNames.seen().size());
   }
 
+  @Test
+  void onlyABusyClientConnectsToTheNextLeaderAhead() throws Exception {
+    try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
+      for (int call = 0; call < StandbyConnections.CALLS / 2; call++) {
+        skerry.files().stat("/demo/d");
+      }
+      assertEquals(0, other.connections());
+
+      while (other.connections() == 0) {
+        skerry.files().stat("/demo/d");
+      }
+      assertEquals(List.of(), otherNames.seen());
+
+      server.close();
+      assertEquals(7, skerry.files().stat("/demo/d").inode());
+      assertEquals(1, other.connections());
+    }
+  }
+
   /// The server that was configured answers once and is gone; the others are known from it.
   @Test
   void goesOnAtServersThatItWasToldOfWhenItsOwnAreGone() throws Exception {

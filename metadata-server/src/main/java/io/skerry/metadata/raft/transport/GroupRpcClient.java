@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends one group's messages. Log entries share one ordered stream for each peer: calls of their
@@ -41,6 +42,7 @@ final class GroupRpcClient implements RpcClient {
 
   private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
+  private Supplier<List<String>> others = List::of;
   private Quorum quorum = new Quorum(List::of);
   private Optional<RaftTransport> transport = Optional.empty();
   private Optional<ReplicatorGroup> replicators = Optional.empty();
@@ -57,7 +59,8 @@ final class GroupRpcClient implements RpcClient {
     }
     transport = Optional.of(own.transport());
     lease = Optional.of(own.lease());
-    quorum = new Quorum(own.others());
+    others = own.others();
+    quorum = new Quorum(others);
     own.transport().register(this);
     return true;
   }
@@ -75,6 +78,11 @@ final class GroupRpcClient implements RpcClient {
   @Override
   public void registerConnectEventListener(ReplicatorGroup group) {
     replicators = Optional.of(group);
+  }
+
+  /// Addresses of the group's other voters.
+  List<String> others() {
+    return others.get();
   }
 
   /// A peer can be reached (again): replication to it goes on without waiting for the next probe.

@@ -64,6 +64,7 @@ public final class RaftTransport implements AutoCloseable {
     var _ =
         timer.scheduleWithFixedDelay(
             this::expire, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::stayConnected, 1, 1, TimeUnit.SECONDS);
   }
 
   /// What the server's port must serve, behind its role gate.
@@ -187,6 +188,15 @@ public final class RaftTransport implements AutoCloseable {
       if (!closed) {
         throw e;
       }
+    }
+  }
+
+  /// Followers say nothing to each other until an election, which shall not wait for a handshake.
+  private void stayConnected() {
+    try {
+      connect(clients.stream().flatMap(client -> client.others().stream()).distinct().toList());
+    } catch (RuntimeException e) {
+      LOG.debug("no connection to a voter was begun", e); // Raft says so when it needs one
     }
   }
 
