@@ -80,6 +80,17 @@ final class ClusterPaths {
     }
   }
 
+  /// The same beside one that was made before, of which only the last name has to be parsed.
+  Path sibling(Path other, String inCluster, String name) throws IOException {
+    for (int i = 0; i < name.length(); i++) {
+      char c = name.charAt(i);
+      if (c > 'z' || !(Character.isLetterOrDigit(c) || "-._=".indexOf(c) >= 0)) {
+        return given(inCluster); // it may have to be quoted
+      }
+    }
+    return new Path(other.toUri().resolve(name));
+  }
+
   /// What Hadoop's `makeQualified` makes of an absolute path that needs no tidying, without parsing
   /// it again; empty for others.
   Optional<Path> qualified(Path path) {

@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A status as Hadoop has it, which also names the version of the content.
 final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements EtagSource {
-  private static final long serialVersionUID = 1L;
+  private static final long serialVersionUID = 2L;
 
   /// Permission bits that Hadoop knows: those of the three classes, and sticky.
   private static final int MODE = 01777;
 
-  private final String etag;
+  private final long inode;
+  private final long version;
 
   /// How a namespace keeps its files.
   record Storage(int copies, long blockBytes) {}
@@ -34,12 +35,17 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
         orNull(link),
         path,
         attributes(status.hasAcl(), /* crypt= */ false, /* ec= */ false, /* sn= */ false));
-    etag = etag(status);
+    inode = status.inode();
+    version = status.version();
   }
 
   /// Names a file and the version of its content.
   static String etag(FileStatus status) {
-    return Long.toHexString(status.inode()) + '-' + Long.toHexString(status.version());
+    return etag(status.inode(), status.version());
+  }
+
+  private static String etag(long inode, long version) {
+    return Long.toHexString(inode) + '-' + Long.toHexString(version);
   }
 
   static FsPermission permission(FileStatus status) {
@@ -53,6 +59,6 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
   /// Changes with every change of the content, stays when the file gets another name.
   @Override
   public String getEtag() {
-    return etag;
+    return etag(inode, version);
   }
 }

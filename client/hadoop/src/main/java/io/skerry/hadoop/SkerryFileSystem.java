@@ -209,13 +209,8 @@ public final class SkerryFileSystem extends ClusterFileSystem {
 
   @Override
   public FileStatus[] listStatus(Path path) throws IOException {
-    List<io.skerry.client.FileStatus> entries =
-        cluster().names().listAll(reads(Operations.LIST_STATUS, path));
-    FileStatus[] shown = new FileStatus[entries.size()];
-    for (int i = 0; i < shown.length; i++) {
-      shown[i] = cluster().statuses().of(entries.get(i));
-    }
-    return shown;
+    String directory = reads(Operations.LIST_STATUS, path);
+    return cluster().statuses().ofAll(cluster().names().listAll(directory));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.skerry.hadoop;
 
 import io.skerry.client.FileStatus;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 
@@ -26,6 +27,19 @@ final class Statuses {
 
   SkerryFileStatus of(FileStatus status) throws IOException {
     return of(status, paths.given(status.path()));
+  }
+
+  /// Those of the entries of one directory.
+  org.apache.hadoop.fs.FileStatus[] ofAll(List<FileStatus> entries) throws IOException {
+    var shown = new org.apache.hadoop.fs.FileStatus[entries.size()];
+    for (int i = 0; i < shown.length; i++) {
+      FileStatus entry = entries.get(i);
+      shown[i] =
+          i == 0
+              ? of(entry)
+              : of(entry, paths.sibling(shown[0].getPath(), entry.path(), entry.name()));
+    }
+    return shown;
   }
 
   /// What a symbolic link leads to, as a path of this file system. A relative target stays so.

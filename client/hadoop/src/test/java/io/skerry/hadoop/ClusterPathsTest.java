@@ -30,6 +30,19 @@ final class ClusterPathsTest {
   }
 
   @Test
+  void pathsBesideOthers() throws IOException {
+    ClusterPaths paths = new ClusterPaths(CLUSTER, "/demo");
+    for (String other : PATHS.subList(1, PATHS.size())) {
+      for (String name : List.of("day=1.part-0_Z", "...", ".a", "a:b", "a b", "%41", "a?#", "ä")) {
+        String inCluster = "/demo" + other.substring(0, other.lastIndexOf('/') + 1) + name;
+        assertAlike(
+            paths.inHadoop(inCluster),
+            paths.sibling(paths.given("/demo" + other), inCluster, name));
+      }
+    }
+  }
+
+  @Test
   void pathsThatAreQualified() {
     ClusterPaths paths = new ClusterPaths(CLUSTER, "/");
     for (String text : PATHS.subList(1, PATHS.size())) {

@@ -107,10 +107,11 @@ public final class NamespaceCalls {
                 .setNamesOnly(namesOnly)
                 .build());
     List<FileStatus> entries = new ArrayList<>(reply.getEntriesCount());
+    String prefix = directory + "/";
     String last = after;
     for (Entry entry : reply.getEntriesList()) {
       last = entry.getName();
-      entries.add(StatusTranslation.status(directory.child(last), entry.getAttributes()));
+      entries.add(StatusTranslation.status(prefix.concat(last), last, entry.getAttributes()));
     }
     return new Page(entries, reply.getMore() && !entries.isEmpty(), last);
   }

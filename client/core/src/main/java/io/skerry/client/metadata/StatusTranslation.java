@@ -14,10 +14,15 @@ public final class StatusTranslation {
 
   /// The status of the file that was asked for by this path.
   public static FileStatus status(RemotePath path, Attributes attributes) {
+    return status(path.toString(), path.name(), attributes);
+  }
+
+  /// @param name the last one of the path
+  static FileStatus status(String path, String name, Attributes attributes) {
     FileType type = FileType.ofNumber(attributes.getTypeValue());
     return new FileStatus(
-        path.toString(),
-        path.name(),
+        path,
+        name,
         type,
         attributes.getMode(),
         attributes.getOwner(),
