@@ -60,7 +60,7 @@ public final class RootRows {
   private final Optional<Secret> authorityCertificate;
   private final Set<String> revokedTokenIds = new HashSet<>();
 
-  RootRows(long index, StateReader state) {
+  public RootRows(long index, StateReader state) {
     this.index = index;
     cluster = state.get(ClusterIdentity.only());
     mapVersion = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
@@ -156,7 +156,8 @@ public final class RootRows {
 
   /// The group's name, or the number where there is none.
   public String groupName(int gid) {
-    return groupNames.getOrDefault(gid, Integer.toUnsignedString(gid));
+    String name = groupNames.get(gid);
+    return name == null ? Integer.toUnsignedString(gid) : name;
   }
 
   /// Whether a group of the cluster has this number.

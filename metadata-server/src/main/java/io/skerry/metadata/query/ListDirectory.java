@@ -39,6 +39,11 @@ public record ListDirectory(
   public record Page(List<Entry> entries, boolean more) {}
 
   public Page answer(StateReader state) throws RejectedException {
+    return page(state, directory(state));
+  }
+
+  /// What is to be listed, if the caller may.
+  public Inode directory(StateReader state) throws RejectedException {
     Inode directory = new PathWalk(state, caller).resolve(target);
     if (!directory.directory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
@@ -46,6 +51,11 @@ public record ListDirectory(
     // For names POSIX wants read, for attributes search, too.
     int search = namesOnly ? 0 : Permissions.EXECUTE;
     Permissions.require(state, caller, directory, Permissions.READ | search);
+    return directory;
+  }
+
+  /// The same for all who may list that directory.
+  public Page page(StateReader state, Inode directory) {
     int wanted = Math.max(1, Math.min(limit, LIMIT_MAX));
     RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
     RowRange<Dentry> range =

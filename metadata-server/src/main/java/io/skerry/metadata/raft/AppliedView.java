@@ -3,6 +3,7 @@ package io.skerry.metadata.raft;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.state.Listed;
 import io.skerry.metadata.store.StoreView;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,11 @@ record AppliedView(StoreView rows) implements View {
   @Override
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     return rows.scan(range, limit);
+  }
+
+  @Override
+  public boolean unchanged(Listed listed) {
+    return rows.unchanged(listed);
   }
 
   @Override

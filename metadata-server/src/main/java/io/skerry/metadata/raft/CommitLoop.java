@@ -196,6 +196,7 @@ final class CommitLoop implements AutoCloseable {
   private Optional<Draft> awaitCommands() throws InterruptedException {
     Waiting first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
     if (first == null) {
+      store.write(); // in a group at rest no later entry would
       return Optional.empty();
     }
     return join(Optional.empty(), first);

@@ -31,10 +31,15 @@ final class NameReads {
   private static final int ENTRIES_DEFAULT = 1_024;
   private static final int ENTRIES_SUMMED = 10_000;
 
+  /// Some 90,000 entries with a heap of 512 MiB.
+  private static final int HEAP_PER_PAGES = 16;
+
   private final Access access;
   private final FileCalls files;
   private final GroupCalls calls;
   private final DelegatedReads reads;
+  private final ListedPages pages =
+      new ListedPages(Runtime.getRuntime().maxMemory() / HEAP_PER_PAGES);
 
   NameReads(Access access, FileCalls files, GroupCalls calls) {
     this.access = access;
@@ -161,7 +166,7 @@ final class NameReads {
     ListDirectory query = new ListDirectory(ask.caller(), ask.target(), after, limit, namesOnly);
     return reads.read(
         DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
-        (rows, index) -> Replies.page(query.answer(rows), access.rows(), index, namesOnly),
+        (rows, index) -> pages.answer(query, rows, index, access.rows()),
         (page, granted) -> page.toBuilder().setDelegated(granted).build());
   }
 }

@@ -26,6 +26,12 @@ public interface StateReader {
     return get(directory);
   }
 
+  /// Whether these rows are here as they were then, which counts as reading them. False if that is
+  /// not known without reading them.
+  default boolean unchanged(Listed listed) {
+    return false;
+  }
+
   /// The first rows of the range in key order, at most `limit`.
   <R extends Row> List<R> scan(RowRange<R> range, int limit);
 }

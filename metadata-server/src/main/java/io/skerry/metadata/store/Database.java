@@ -62,6 +62,7 @@ final class Database {
   private final OutcomeBounds outcomes;
   private final RowCache rows = new RowCache();
   private final YoungNames names = new YoungNames();
+  private final LastChanges lastChanges = new LastChanges();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
 
@@ -121,6 +122,10 @@ final class Database {
 
   YoungNames names() {
     return names;
+  }
+
+  LastChanges lastChanges() {
+    return lastChanges;
   }
 
   OutcomeBounds outcomes() {

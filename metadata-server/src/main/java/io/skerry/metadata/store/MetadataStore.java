@@ -46,6 +46,7 @@ public final class MetadataStore implements AutoCloseable {
   private MetadataStore(Path directory, GroupIdentity identity, Database database, long index) {
     this.directory = directory;
     this.identity = identity;
+    database.lastChanges().beginAfter(index);
     this.current = new Sight(database, index);
   }
 
@@ -99,6 +100,7 @@ public final class MetadataStore implements AutoCloseable {
       }
     }
     sight.database().names().add(changes);
+    sight.database().lastChanges().add(index, changes);
     if (ranges.isEmpty()) {
       sight.show(index);
     } else {
@@ -115,8 +117,11 @@ public final class MetadataStore implements AutoCloseable {
     }
   }
 
-  /// Gives the database what it lacks.
-  private synchronized void write() {
+  /// Gives the database what it lacks, so that scans need not step over recent deletions. Any
+  /// thread may call it.
+  ///
+  /// @throws StoreFailedException if the database refuses
+  public synchronized void write() {
     if (!closed && current.ahead()) {
       write(appliedIndex(), List.of());
     }
@@ -274,6 +279,7 @@ public final class MetadataStore implements AutoCloseable {
     }
     StateDirectory.point(directory, loaded.directory());
     current.database().deleteWhenClosed();
+    loaded.lastChanges().beginAfter(index);
     replace(new Sight(loaded, index));
     LOG.info("state at index {} loaded from a checkpoint", index);
     return true;

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.state.Listed;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -166,6 +167,12 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
     byte[] whole = stored.key();
     return Arrays.compareUnsigned(key, 0, key.length, whole, 1, whole.length);
+  }
+
+  @Override
+  public boolean unchanged(Listed listed) {
+    checkOpen();
+    return listed.index() <= index && database.lastChanges().noneAfter(listed);
   }
 
   @Override

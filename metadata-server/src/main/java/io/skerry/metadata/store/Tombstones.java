@@ -2,6 +2,7 @@ package io.skerry.metadata.store;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
@@ -20,6 +21,12 @@ final class Tombstones implements AutoCloseable {
   /// Some milliseconds for whoever lists.
   static final int MARKS_MIN = 10_000;
 
+  /// Fewer cost less than the rest of a call.
+  private static final int MARKS_FEW = 200;
+
+  /// Between the two, marks go when the steps over them have cost about what merging does.
+  private static final long STEPS_MIN = 200_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(Tombstones.class);
   private static final long SLOW_NANOS = 200_000;
   private static final long ROW_NANOS = 4_000;
@@ -36,6 +43,7 @@ final class Tombstones implements AutoCloseable {
           .setExclusiveManualCompaction(false)
           .setBottommostLevelCompaction(
               CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+  private final AtomicLong slowScans = new AtomicLong();
   private volatile long restedAtNanos = System.nanoTime();
 
   Tombstones(RocksDB rocks) {
@@ -48,9 +56,11 @@ final class Tombstones implements AutoCloseable {
   /// @param rows that it has found
   void scanned(byte[] from, byte[] end, int rows, long beganNanos) {
     long now = System.nanoTime();
-    if (now - beganNanos > SLOW_NANOS + rows * ROW_NANOS
-        && now - restedAtNanos >= 0
-        && idle.tryAcquire()) {
+    if (now - beganNanos <= SLOW_NANOS + rows * ROW_NANOS) {
+      return;
+    }
+    slowScans.incrementAndGet();
+    if (now - restedAtNanos >= 0 && idle.tryAcquire()) {
       Thread.ofPlatform().name("tombstones").daemon().start(() -> examine(from, end, rows));
     }
   }
@@ -59,7 +69,11 @@ final class Tombstones implements AutoCloseable {
     long began = System.nanoTime();
     try {
       Stretch seen = walk(from, end, rows);
-      if (seen.marks() >= MARKS_MIN) {
+      // This scan stands for all slow ones: the more often a stretch is listed, the likelier it is.
+      if (seen.marks() < Math.clamp(rows, MARKS_FEW, MARKS_MIN)) {
+        slowScans.set(0);
+      } else if (seen.marks() >= MARKS_MIN || seen.marks() * slowScans.get() >= STEPS_MIN) {
+        slowScans.set(0);
         rocks.compactRange(rocks.getDefaultColumnFamily(), from, seen.end(), merging);
         LOG.atInfo().addKeyValue("marks", seen.marks()).log("deleted names merged away");
       }

@@ -12,30 +12,30 @@ import io.skerry.proto.types.Name;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /// A directory that was emptied is listed without steps over what was in it, once somebody has
 /// listed it.
 final class TombstonesTest {
-  private static final int NAMES = 5 * Tombstones.MARKS_MIN;
-
   @TempDir private Path directory;
 
-  @Test
-  void listingsCleanUpBehindThemselves() throws RocksDBException {
+  @ParameterizedTest
+  @ValueSource(ints = {5 * Tombstones.MARKS_MIN, Tombstones.MARKS_MIN - 1})
+  void listingsCleanUpBehindThemselves(int deleted) throws RocksDBException {
     Database database = Database.open(directory, true);
     try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
-      for (int i = 0; i < NAMES; i++) {
+      for (int i = 0; i < deleted; i++) {
         byte[] key = Dentry.key(1, InodeId.ROOT, new Name("f" + i)).bytes();
         database.rocks().delete(unlogged, StoreView.Keys.of(Table.DENTRY, key));
       }
       RowRange<Dentry> names = Dentry.of(1, InodeId.ROOT);
       byte[] from = StoreView.Keys.of(Table.DENTRY, names.prefix());
       byte[] end = StoreView.Keys.behind(from);
-      assertEquals(NAMES, database.tombstones().walk(from, end, 0).marks());
+      assertEquals(deleted, database.tombstones().walk(from, end, 0).marks());
 
       await()
           .atMost(Duration.ofMinutes(1))

@@ -13,7 +13,10 @@ import java.util.concurrent.FutureTask;
 /// lists the few names that are left among the deleted ones.
 record LargeDirectory(int count) implements BenchRun.Phases {
   private static final int THREADS = 250;
-  private static final int KEPT = 100;
+
+  /// Fewer than a server keeps as a page, which would hide what the deleted names cost.
+  private static final int KEPT = 50;
+
   private static final double SECONDS_MAX = 24 * 3_600;
 
   LargeDirectory {

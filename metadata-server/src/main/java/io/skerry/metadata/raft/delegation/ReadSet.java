@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.state.Listed;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.LinkedHashSet;
@@ -69,6 +70,16 @@ public final class ReadSet implements StateReader {
   public <R extends Row> List<Optional<R>> getAll(List<RowKey<R>> keys) {
     keys.forEach(key -> Subject.of(key).ifPresent(subjects::add));
     return rows.getAll(keys);
+  }
+
+  @Override
+  public boolean unchanged(Listed listed) {
+    if (!rows.unchanged(listed)) {
+      return false;
+    }
+    subjects.add(new Subject(listed.namespace(), listed.directory().value()));
+    listed.children().forEach(id -> subjects.add(new Subject(listed.namespace(), id.value())));
+    return true;
   }
 
   @Override
