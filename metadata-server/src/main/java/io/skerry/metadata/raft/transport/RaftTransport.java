@@ -196,7 +196,9 @@ public final class RaftTransport implements AutoCloseable {
     try {
       connect(clients.stream().flatMap(client -> client.others().stream()).distinct().toList());
     } catch (RuntimeException e) {
-      LOG.debug("no connection to a voter was begun", e); // Raft says so when it needs one
+      if (!closed) {
+        LOG.warn("no connection to a voter was begun", e); // the timer must go on
+      }
     }
   }
 
