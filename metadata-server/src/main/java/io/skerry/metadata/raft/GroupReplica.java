@@ -219,7 +219,7 @@ public final class GroupReplica implements AutoCloseable {
     if (change == VoterChange.REMOVE_VOTER && !(leading() && succession.loneVote().allow())) {
       return CompletableFuture.failedFuture(refusal(ErrorCode.RETRY, "takes no voter out now"));
     }
-    return change.make(node, address);
+    return change.make(node, address, this::submit);
   }
 
   /// Commands that wait for the commit loop here.

@@ -5,11 +5,16 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// How the members of a group change, by one server at a time. Raft lets one change run at a time
@@ -42,16 +47,41 @@ public enum VoterChange {
     }
   };
 
+  /// An entry that changes no row.
+  private static final Submission NOTHING =
+      new Submission(Caller.SERVICE, Optional.empty(), state -> Outcome.done());
+
+  private static final Executor IN_A_SECOND =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
   abstract void ask(Node node, PeerId server, Closure done);
 
-  CompletableFuture<Void> make(Node node, String address) {
+  /// @param commit takes commands for the group of this node, without waiting
+  CompletableFuture<Void> make(
+      Node node, String address, Function<Submission, CompletableFuture<Committed>> commit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     try {
       ask(node, NodeTuning.peer(address), told(done));
     } catch (IllegalArgumentException e) { // it is as wanted already, or was undone meanwhile
       done.completeExceptionally(refused(String.valueOf(e.getMessage())));
     }
+    if (this == ADD_VOTER) {
+      stirUntil(done, commit);
+    }
     return done;
+  }
+
+  /// JRaft sees that a new voter has caught up only when that one answers to entries. If the last
+  /// answer has come before it began to wait, in a group at rest it would wait for ever.
+  private static void stirUntil(
+      CompletableFuture<Void> done, Function<Submission, CompletableFuture<Committed>> commit) {
+    IN_A_SECOND.execute(
+        () -> {
+          if (!done.isDone()) {
+            var _ = commit.apply(NOTHING); // if it is refused, another one follows
+            stirUntil(done, commit);
+          }
+        });
   }
 
   /// Raft tells the state machine of voters only.

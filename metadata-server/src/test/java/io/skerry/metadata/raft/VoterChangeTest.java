@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
@@ -18,6 +21,7 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.store.Directories;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.Role;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class VoterChangeTest {
   private static final String CLUSTER = "skerry-test";
+  private static final String GROUP = "group-1-7"; // of every TestServer
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
@@ -283,7 +288,7 @@ final class VoterChangeTest {
     String founder = addresses.get(0);
     AppendEntriesRequest request =
         AppendEntriesRequest.newBuilder()
-            .setGroupId("group-1-7") // of every TestServer
+            .setGroupId(GROUP)
             .setServerId(addresses.get(leader(1, 2)))
             .setPeerId(founder)
             .setTerm(term)
@@ -304,9 +309,7 @@ final class VoterChangeTest {
             answer.complete(response);
           }
         };
-    RaftServerService node =
-        (RaftServerService)
-            NodeManager.getInstance().get(request.getGroupId(), NodeTuning.peer(founder));
+    RaftServerService node = (RaftServerService) node(0);
     Optional.ofNullable(node.handleAppendEntriesRequest(request, done)).ifPresent(answer::complete);
     return answer.get(10, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
   }
@@ -347,6 +350,30 @@ final class VoterChangeTest {
             });
     stop(leader);
     commit("after", 4, 1 - leader, 2);
+  }
+
+  /// Raft begins to send to a new voter and then to wait for it. This is what it is left with if
+  /// the last answer comes in between, and nobody has anything to commit.
+  @Test
+  void oneThatHasCaughtUpBeforeItIsWaitedForIsAddedToAGroupAtRest() throws Exception {
+    startTwo();
+    commit("before", 1, 0, 1);
+    start(2, List.of());
+    Node leader = node(leader(0, 1));
+    Field field = NodeImpl.class.getDeclaredField("replicatorGroup");
+    field.setAccessible(true);
+    ReplicatorGroup replicators = (ReplicatorGroup) field.get(leader);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> replicators.addReplicator(NodeTuning.peer(addresses.get(2))));
+    await().atMost(PATIENCE).until(() -> has(2, "before"));
+
+    changeMembers(VoterChange.ADD_VOTER, 2);
+    assertEquals(3, replica(leader(0, 1)).members().size());
+  }
+
+  private Node node(int server) {
+    return NodeManager.getInstance().get(GROUP, NodeTuning.peer(addresses.get(server)));
   }
 
   private void changeMembers(VoterChange change, int server) throws Exception {
