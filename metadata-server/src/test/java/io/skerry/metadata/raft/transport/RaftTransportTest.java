@@ -9,11 +9,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -38,6 +40,7 @@ import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +56,7 @@ final class RaftTransportTest {
   private static final Message PING =
       RpcRequests.PingRequest.newBuilder().setSendTimestamp(1).build();
 
+  private final CountDownLatch connected = new CountDownLatch(1);
   private TestPki pki;
   private RaftTransport transport;
   private Server port;
@@ -66,6 +70,14 @@ final class RaftTransportTest {
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(tls.serverContext())
             .addService(ServerInterceptors.intercept(transport.service(), new RoleGate(CLUSTER)))
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes attributes) {
+                    connected.countDown();
+                    return attributes;
+                  }
+                })
             .build()
             .start();
   }
@@ -196,6 +208,15 @@ final class RaftTransportTest {
     RemotingException refused =
         assertThrows(RemotingException.class, () -> client.invokeSync(peer, vote, 5_000));
     assertTrue(String.valueOf(refused.getMessage()).contains("may not ask for votes yet"));
+    client.shutdown();
+  }
+
+  @Test
+  void aVoterIsConnectedThoughNothingIsSentToIt() throws InterruptedException {
+    GroupRpcClient client = new GroupRpcClient();
+    List<String> others = List.of("127.0.0.1:" + port.getPort());
+    client.init(new TransportOptions(transport, book(), () -> others));
+    assertTrue(connected.await(30, TimeUnit.SECONDS));
     client.shutdown();
   }
 
