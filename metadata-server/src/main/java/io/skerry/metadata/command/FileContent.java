@@ -79,6 +79,9 @@ final class FileContent {
   /// @param extentsMax with more it is refused
   /// @return how many they were
   private int each(long start, long end, int extentsMax, Step step) throws RejectedException {
+    if (start >= file.size()) {
+      return 0; // nothing lies beyond the end, and most writes begin there
+    }
     // An extent lies in one chunk, so none that begins further ahead can reach into the range.
     long first = Math.max(seam <= start ? seam : 0, start - SealedLayout.CHUNK_BYTES_MAX);
     RowRange<Extent> range = Extent.from(file.namespace(), file.id(), first);

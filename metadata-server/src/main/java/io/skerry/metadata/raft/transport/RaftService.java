@@ -189,6 +189,9 @@ final class RaftService implements AutoCloseable {
   }
 
   private boolean fromBlocked(Message request) {
+    if (request instanceof AppendEntriesRequest entries) {
+      return blocked.test(entries.getServerId()); // too frequent for reflection
+    }
     FieldDescriptor sender = request.getDescriptorForType().findFieldByName(SENDER_FIELD);
     return sender != null && blocked.test(String.valueOf(request.getField(sender)));
   }
