@@ -3,6 +3,8 @@ package io.skerry.client.data;
 import io.skerry.client.data.ExtentPage.PlacedExtent;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.SealedLayout;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// A run of file bytes that is fetched at once: whole blocks of one chunk, or a hole.
@@ -40,6 +42,28 @@ record FileRange(long position, int length, Optional<PlacedExtent> extent) {
     long blocks = Math.max(1, (skip() + (long) bytes) / run().blockBytes());
     return new FileRange(
         position, (int) Math.min(length, blocks * run().blockBytes() - skip()), extent);
+  }
+
+  /// This range and those behind it that one call can fetch with it: of the same extent, from whole
+  /// copies, and with no block in common.
+  ///
+  /// @param most ranges in all
+  /// @param limit position in the file that none goes beyond
+  List<FileRange> withFollowing(int most, long limit) {
+    List<FileRange> ranges = new ArrayList<>(List.of(this));
+    if (extent.isEmpty()
+        || run().placed().inline().isPresent()
+        || run().placed().coded().isPresent()) {
+      return ranges;
+    }
+    long end = Math.min(limit, run().offset() + run().length());
+    long at = position + length;
+    while (ranges.size() < most && at < end && inChunk(run(), at) % run().blockBytes() == 0) {
+      int bytes = (int) Math.min(BYTES_MAX, end - at);
+      ranges.add(new FileRange(at, bytes, extent));
+      at += bytes;
+    }
+    return ranges;
   }
 
   private static int inChunk(PlacedExtent run, long position) {

@@ -32,6 +32,9 @@ final class RangeFetch {
 
   private final boolean inMemory;
 
+  /// The call that brings its blocks together with those of other ranges.
+  private final Optional<JointRead> joint;
+
   private final List<String> failures = new ArrayList<>();
   private volatile ReadRace race;
   private volatile boolean cancelled;
@@ -39,8 +42,13 @@ final class RangeFetch {
   /// Where the reader wants the bytes, if he has said so.
   private Optional<PlainRange> target = Optional.empty();
 
-  private RangeFetch(FileRange range, DataContext context, Optional<BlockMemory> memory) {
+  private RangeFetch(
+      FileRange range,
+      DataContext context,
+      Optional<BlockMemory> memory,
+      Optional<JointRead> joint) {
     this.range = range;
+    this.joint = joint;
     this.nodes = context.nodes();
     this.arrays = context.ranges();
     boolean stored = range.extent().isPresent() && range.run().placed().inline().isEmpty();
@@ -54,7 +62,7 @@ final class RangeFetch {
         remembered
             .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
             .orElse(List.of());
-    this.race = ReadRace.start(kept.isEmpty() ? request : NOBODY, nodes);
+    this.race = ReadRace.start(kept.isEmpty() && joint.isEmpty() ? request : NOBODY, nodes);
   }
 
   private BlockCache.Place place() {
@@ -70,7 +78,13 @@ final class RangeFetch {
 
   /// The same for blocks that may be in memory, and are kept there.
   static RangeFetch start(FileRange range, DataContext context, Optional<BlockMemory> memory) {
-    return new RangeFetch(range, context, memory);
+    return new RangeFetch(range, context, memory, Optional.empty());
+  }
+
+  /// One of the ranges of a call that is under way, in a client that keeps no blocks on its disk.
+  /// Cancelling one of them ends the call.
+  static RangeFetch within(JointRead joint, FileRange range, DataContext context) {
+    return new RangeFetch(range, context, Optional.empty(), Optional.of(joint));
   }
 
   /// Spares a copy where the range is made of whole blocks. Whatever comes of it, the bytes that
@@ -94,6 +108,9 @@ final class RangeFetch {
     if (inline.isPresent()) {
       return open(inline.get());
     }
+    if (joint.isPresent()) {
+      return ofJoint(joint.get());
+    }
     if (!kept.isEmpty()) {
       Optional<PlainRange> plain = open(kept);
       if (plain.isPresent()) {
@@ -105,7 +122,25 @@ final class RangeFetch {
     return range.run().placed().coded().isPresent() ? ofFragments() : ofMembers();
   }
 
-  /// What was kept is damaged.
+  private Optional<PlainRange> ofJoint(JointRead call)
+      throws UnreadableBlockException, InterruptedException {
+    Optional<ChunkMember> sender = call.sender();
+    if (sender.isEmpty()) {
+      failures.addAll(call.failures());
+      return Optional.empty();
+    }
+    Optional<List<BlockRun>> frames = call.take(range);
+    Optional<PlainRange> plain =
+        frames.isPresent() ? opened(frames.get(), sender.get()) : Optional.empty();
+    if (plain.isPresent()) {
+      return plain;
+    }
+    call.giveUp();
+    askNodes();
+    return ofMembers();
+  }
+
+  /// What was to be had otherwise is of no use.
   private void askNodes() {
     race = ReadRace.start(request, nodes);
     if (cancelled) {
@@ -157,20 +192,27 @@ final class RangeFetch {
       if (frames.isEmpty()) {
         failures.add(attempt.failure());
       } else {
-        Optional<PlainRange> opened = open(frames.get());
+        Optional<PlainRange> opened = opened(frames.get(), attempt.member());
         if (opened.isPresent()) {
-          if (cache.isEmpty()) {
-            frames.get().forEach(BulkMethods::release);
-          }
           race.wonBy(attempt);
           return opened;
         }
-        failures.add(attempt.member().name() + ": sent blocks that are damaged");
-        nodes.failed(attempt.member());
-        DoubtReport.send(attempt.member(), nodes);
       }
     }
     return Optional.empty();
+  }
+
+  private Optional<PlainRange> opened(List<BlockRun> frames, ChunkMember sender)
+      throws UnreadableBlockException {
+    Optional<PlainRange> opened = open(frames);
+    if (opened.isEmpty()) {
+      failures.add(sender.name() + ": sent blocks that are damaged");
+      nodes.failed(sender);
+      DoubtReport.send(sender, nodes);
+    } else if (cache.isEmpty()) {
+      frames.forEach(BulkMethods::release);
+    }
+    return opened;
   }
 
   /// Opens what came with the answer of the metadata service.
@@ -259,5 +301,6 @@ final class RangeFetch {
   void cancel() {
     cancelled = true;
     race.cancel();
+    joint.ifPresent(JointRead::cancel);
   }
 }

@@ -6,9 +6,11 @@ import java.io.InputStream;
 import java.lang.ref.Cleaner;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /// Reads a file from front to back, fetching further ranges ahead while memory allows it.
 public final class ReadCursor extends InputStream {
@@ -22,6 +24,9 @@ public final class ReadCursor extends InputStream {
 
   /// A shorter gap is read: who skips little again and again needs ranges fetched ahead.
   private static final int READ_OVER_BYTES = 256 << 10;
+
+  /// Of one call of a fast stream.
+  private static final int JOINT_RANGES_MAX = 4;
 
   /// For streams that nobody closes.
   private static final Cleaner CLEANER = Cleaner.create();
@@ -38,6 +43,7 @@ public final class ReadCursor extends InputStream {
   /// Taken beside the ranges: the one that is being opened is there twice, sealed and open.
   private final AtomicLong opening = new AtomicLong();
 
+  private final ReadPace pace = new ReadPace(System::nanoTime);
   private final byte[] one = new byte[1];
   private Optional<PlainRange> current = Optional.empty();
   private int inCurrent;
@@ -120,6 +126,7 @@ public final class ReadCursor extends InputStream {
       }
     }
     inCurrent = 0;
+    pace.took(next.fetch().range().length());
     depth = Math.min(reader.context().parallelism(), depth + 1);
     return true;
   }
@@ -135,7 +142,13 @@ public final class ReadCursor extends InputStream {
   private void fetchAhead(long limit, int length) throws SkerryException {
     long size = Math.min(limit, reader.status().size());
     MemoryBudget budget = reader.context().budget();
-    while (planned < size && waiting() < Math.max(1, depth) && !closed) {
+    while (planned < size && waiting() <= depth && !closed) {
+      if (pace.fast() && startJoint(size)) {
+        continue;
+      }
+      if (waiting() == depth) {
+        return;
+      }
       FileRange range = reader.plan(planned, size - planned);
       long reserved = MemoryBudget.rounded(range.length());
       long more = Math.max(0, reserved - opening.get());
@@ -153,16 +166,44 @@ public final class ReadCursor extends InputStream {
     }
   }
 
+  /// Asks for several ranges in one call, if they allow it and there is memory to spare.
+  private boolean startJoint(long size) throws SkerryException {
+    DataContext context = reader.context();
+    if (context.kept().isPresent()) {
+      return false; // any of them may be on this machine's disk
+    }
+    int most = Math.min(JOINT_RANGES_MAX, context.parallelism());
+    List<FileRange> ranges = reader.plan(planned, size - planned).withFollowing(most, size);
+    long reserved = ranges.stream().mapToLong(it -> MemoryBudget.rounded(it.length())).sum();
+    long more = Math.max(0, FileRange.BYTES_MAX - opening.get());
+    if (ranges.size() == 1 || !context.budget().tryTakeFurther(reserved + more)) {
+      return false;
+    }
+    opening.addAndGet(more);
+    JointRead joint = begun(() -> new JointRead(ranges, context.nodes()), reserved);
+    for (FileRange range : ranges) {
+      add(RangeFetch.within(joint, range, context), MemoryBudget.rounded(range.length()));
+    }
+    return true;
+  }
+
   private void start(FileRange range, long reserved) {
+    add(begun(() -> RangeFetch.start(range, reader.context()), reserved), reserved);
+  }
+
+  private <T> T begun(Supplier<T> call, long reserved) {
     try {
-      RangeFetch fetch = RangeFetch.start(range, reader.context());
-      planned += range.length();
-      synchronized (ahead) {
-        ahead.add(new Ahead(fetch, reserved));
-      }
+      return call.get();
     } catch (RuntimeException e) {
       reader.context().budget().giveBackAhead(reserved);
       throw e;
+    }
+  }
+
+  private void add(RangeFetch fetch, long reserved) {
+    planned += fetch.range().length();
+    synchronized (ahead) {
+      ahead.add(new Ahead(fetch, reserved));
     }
     if (closed) {
       drop();
@@ -192,6 +233,7 @@ public final class ReadCursor extends InputStream {
     drop();
     planned = at + skipped;
     jumped = true;
+    pace.restart();
     return skipped;
   }
 

@@ -74,7 +74,11 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
 
   /// Chunks of several frames, which go as streams; those of one frame go in one message.
   public void longChunks() {
-    chunkBytes = 4 * CHUNK_BYTES;
+    chunkBytes(4 * CHUNK_BYTES);
+  }
+
+  public void chunkBytes(int bytes) {
+    chunkBytes = bytes;
   }
 
   /// Files up to a size are kept here.

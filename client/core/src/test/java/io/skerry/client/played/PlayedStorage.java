@@ -55,12 +55,21 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     /// Sends the first block, and says that this was all.
     TRUNCATES,
     /// Sends the first block, and nothing more.
-    WITHHOLDS
+    WITHHOLDS,
+    /// Changes the blocks behind the first mebibyte of an answer.
+    DAMAGES_FAR_ON,
+    /// Says after a mebibyte that this was all.
+    TRUNCATES_FAR_ON,
+    /// Ends with an error after a mebibyte, if more was asked for.
+    FAILS_FAR_ON
   }
+
+  private static final int NEAR_BYTES = 1 << 20;
 
   private final int node;
   private final Map<ChunkId, Stored> chunks = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
+  private final AtomicInteger longReads = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicInteger doubts = new AtomicInteger();
   private volatile Mood mood = Mood.WELL;
@@ -68,6 +77,7 @@ public final class PlayedStorage extends ChunkServiceImplBase {
   private volatile UnaryOperator<Receipt.Builder> forgery = UnaryOperator.identity();
   private volatile boolean frozen;
   private volatile int cut;
+  private volatile int frameBlocks = 1;
 
   public PlayedStorage(int node) {
     this.node = node;
@@ -98,6 +108,11 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     cut = bytes;
   }
 
+  /// How many blocks it sends in a frame.
+  public void frameBlocks(int blocks) {
+    frameBlocks = blocks;
+  }
+
   /// Changes every block that is here now so that no checksum does: adds the polynomial of CRC-32C.
   public void forge() {
     byte[] polynomial = HexFormat.of().parseHex("f176ec0501");
@@ -121,6 +136,11 @@ public final class PlayedStorage extends ChunkServiceImplBase {
 
   public int reads() {
     return reads.get();
+  }
+
+  /// Reads of more than a mebibyte that it has answered.
+  public int longReads() {
+    return longReads.get();
   }
 
   /// Writes that were refused.
@@ -255,31 +275,48 @@ public final class PlayedStorage extends ChunkServiceImplBase {
   }
 
   private void send(ReadRequest request, Stored stored, StreamObserver<ReadFrame> answer) {
-    boolean part = trick == Trick.TRUNCATES || trick == Trick.WITHHOLDS;
-    for (int i = 0; i < (part ? 1 : request.getBlocks()); i++) {
-      int block = request.getFirstBlock() + i;
+    int near = NEAR_BYTES / Math.max(1, stored.blockBytes());
+    boolean far = request.getBlocks() > near;
+    if (far) {
+      longReads.incrementAndGet();
+    }
+    int blocks =
+        switch (trick) {
+          case TRUNCATES, WITHHOLDS -> 1;
+          case TRUNCATES_FAR_ON, FAILS_FAR_ON -> Math.min(near, request.getBlocks());
+          case NONE, SWAPS, REPLAYS, DAMAGES_FAR_ON -> request.getBlocks();
+        };
+    for (int i = 0; i < blocks; i += frameBlocks) {
+      boolean damaged = mood == Mood.LYING || (trick == Trick.DAMAGES_FAR_ON && i >= near);
+      int count = Math.min(frameBlocks, blocks - i);
+      answer.onNext(frame(stored, request.getFirstBlock() + i, count, damaged));
+    }
+    if (far && trick == Trick.FAILS_FAR_ON) {
+      answer.onError(ErrorTrailer.exception(ErrorCode.CAPABILITY_REFUSED, "it has expired"));
+    } else if (trick != Trick.WITHHOLDS) {
+      answer.onCompleted();
+    }
+  }
+
+  private ReadFrame frame(Stored stored, int firstBlock, int blocks, boolean damaged) {
+    SealedBlocks.Builder run = SealedBlocks.newBuilder().setFirstBlock(firstBlock);
+    for (int block = firstBlock; block < firstBlock + blocks; block++) {
       byte[] whole = shown(stored, block).toByteArray();
       byte[] bytes = Arrays.copyOf(whole, Math.max(0, whole.length - cut));
-      if (mood == Mood.LYING) {
+      if (damaged) {
         bytes[0] ^= 1;
       }
       CRC32C checksum = new CRC32C();
       checksum.update(bytes);
-      answer.onNext(
-          ReadFrame.newBuilder()
-              .setChunkLength(stored.length())
-              .setBlockBytes(stored.blockBytes())
-              .setBlocks(
-                  SealedBlocks.newBuilder()
-                      .setFirstBlock(block)
-                      .addChecksums((int) checksum.getValue())
-                      .addLengths(bytes.length)
-                      .setPayload(ByteString.copyFrom(bytes)))
-              .build());
+      run.addChecksums((int) checksum.getValue())
+          .addLengths(bytes.length)
+          .setPayload(run.getPayload().concat(ByteString.copyFrom(bytes)));
     }
-    if (trick != Trick.WITHHOLDS) {
-      answer.onCompleted();
-    }
+    return ReadFrame.newBuilder()
+        .setChunkLength(stored.length())
+        .setBlockBytes(stored.blockBytes())
+        .setBlocks(run)
+        .build();
   }
 
   private ByteString shown(Stored stored, int block) {
@@ -292,7 +329,8 @@ public final class PlayedStorage extends ChunkServiceImplBase {
               .orElseThrow()
               .blocks()
               .get(block);
-      case NONE, TRUNCATES, WITHHOLDS -> stored.blocks().get(block);
+      case NONE, TRUNCATES, WITHHOLDS, DAMAGES_FAR_ON, TRUNCATES_FAR_ON, FAILS_FAR_ON ->
+          stored.blocks().get(block);
     };
   }
 }
