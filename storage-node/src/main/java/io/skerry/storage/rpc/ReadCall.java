@@ -28,7 +28,7 @@ final class ReadCall implements StallWatch.Stream {
   private static final int FRAME_BYTES = 256 * 1024;
 
   /// A range of the library is handed to the transport at once, so it outlasts no capability here,
-  /// however slow the line is.
+  /// however slow the line is. Only fast streams ask for more in one call (ADR 0115).
   private static final int ON_READY_BYTES = 1 << 20;
 
   private final ChunkCalls calls;
