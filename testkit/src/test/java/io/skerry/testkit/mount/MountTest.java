@@ -18,12 +18,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -160,6 +162,43 @@ class MountTest extends MountScene {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
     }
+  }
+
+  /// Past the kernel's pages, so that the mount sees every read. Its buffers are used again.
+  @Test
+  void runsOfReadsJumpsAndWritesInALargeFileShowItsBytes() throws Exception {
+    int page = 4096;
+    byte[] expected = bytes(24 << 20);
+    Path file = Files.write(folder("one").resolve("file"), expected);
+    Random random = new Random(1);
+    ByteBuffer buffer = ByteBuffer.allocateDirect(2 << 20).alignedSlice(page);
+    try (FileChannel writer = FileChannel.open(file, WRITE);
+        FileChannel reader = FileChannel.open(file, READ, direct())) {
+      for (int run = 0; run < 12; run++) {
+        int at = run == 0 ? 0 : random.nextInt(expected.length / page) * page;
+        if (run % 3 == 2) {
+          int behind = expected.length + 100_000; // leaves a hole
+          expected = Arrays.copyOf(expected, behind + 9);
+          writer.write(ByteBuffer.wrap(expected, behind, 9), behind);
+          Arrays.fill(expected, at + 7, at + 99, (byte) run);
+          writer.write(ByteBuffer.wrap(expected, at + 7, 92), at + 7);
+        }
+        while (at < expected.length) {
+          int length = (1 + random.nextInt(256)) * page;
+          int count = reader.read(buffer.clear().limit(length), at);
+          assertEquals(Math.min(length, expected.length - at), count);
+          assertEquals(
+              -1, buffer.flip().mismatch(ByteBuffer.wrap(expected, at, count)), "at " + at);
+          at += count;
+        }
+      }
+    }
+  }
+
+  /// O_DIRECT. The compiler warns of its name, and cannot be told not to.
+  private static OpenOption direct() throws ReflectiveOperationException {
+    return (OpenOption)
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
   }
 
   @Test

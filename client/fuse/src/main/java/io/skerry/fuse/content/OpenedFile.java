@@ -11,8 +11,8 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.ErrorCode;
+import java.lang.foreign.MemorySegment;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -122,7 +122,7 @@ public final class OpenedFile {
 
   private void show(FileReader opened) {
     forgetVersion(opened.size());
-    version = Optional.of(new ReadAhead(opened, all.windows));
+    version = Optional.of(new ReadAhead(opened, all.streams));
   }
 
   private void forgetVersion(long size) {
@@ -191,10 +191,10 @@ public final class OpenedFile {
     return gone;
   }
 
-  /// Reads all that is there of a stretch.
-  public int read(long position, byte[] target, int length) throws SkerryException, FuseFailure {
+  /// Reads all that is there of a stretch as long as the target.
+  public int read(long position, MemorySegment target) throws SkerryException, FuseFailure {
     try {
-      return readOnce(position, target, length);
+      return readOnce(position, target);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
@@ -203,12 +203,11 @@ public final class OpenedFile {
       synchronized (this) {
         forgetVersion(committedSize);
       }
-      return readOnce(position, target, length);
+      return readOnce(position, target);
     }
   }
 
-  private int readOnce(long position, byte[] target, int length)
-      throws SkerryException, FuseFailure {
+  private int readOnce(long position, MemorySegment target) throws SkerryException, FuseFailure {
     @Nullable ReadAhead source;
     List<Stretch> over;
     int wanted;
@@ -217,14 +216,14 @@ public final class OpenedFile {
         commit();
       }
       source = version();
-      over = waiting.between(position, position + length);
-      wanted = (int) Math.min(length, Math.max(0, size(0) - position));
+      over = waiting.between(position, position + target.byteSize());
+      wanted = (int) Math.min(target.byteSize(), Math.max(0, size(0) - position));
     }
-    int got = source == null ? 0 : source.read(position, target, 0, wanted);
-    Arrays.fill(target, got, wanted, (byte) 0);
+    int got = source == null ? 0 : source.read(position, target.asSlice(0, wanted));
+    target.asSlice(got, wanted - got).fill((byte) 0);
     for (Stretch stretch : over) {
-      System.arraycopy(
-          stretch.content(), 0, target, (int) (stretch.position() - position), stretch.length());
+      MemorySegment bytes = MemorySegment.ofArray(stretch.content());
+      MemorySegment.copy(bytes, 0, target, stretch.position() - position, stretch.length());
     }
     return wanted;
   }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -20,11 +19,8 @@ public final class OpenedFiles {
   /// Written bytes that wait in memory, over all files.
   private static final long DIRTY_BYTES_MAX = 64L << 20;
 
-  /// Windows that are fetched ahead, over all files.
-  private static final int WINDOWS_MAX = 48;
-
   final NodeTable nodes;
-  final Semaphore windows = new Semaphore(WINDOWS_MAX);
+  final OpenStreams streams = new OpenStreams(System::nanoTime);
   final AtomicLong dirtyBytes = new AtomicLong();
   private final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();

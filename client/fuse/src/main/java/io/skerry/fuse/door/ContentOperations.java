@@ -123,8 +123,7 @@ final class ContentOperations {
     }
     locks.require(handle.file());
     int wanted = Math.min(read.size(), READ_BYTES_MAX);
-    byte[] target = reply.scratch(wanted);
-    reply.bytes(target, 0, handle.file().read(read.offset(), target, wanted));
+    reply.filled(handle.file().read(read.offset(), reply.room(wanted)));
   }
 
   void write(Operation.Write write, Reply reply) throws SkerryException, FuseFailure {

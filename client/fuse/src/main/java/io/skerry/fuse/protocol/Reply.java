@@ -37,8 +37,6 @@ public final class Reply {
   /// Where it says so, and for entries.
   private long keptAt;
 
-  private byte[] scratch = new byte[0];
-
   /// @param out room for the largest answer
   /// @param staleness how long the kernel may answer from what it was told
   Reply(MemorySegment out, Duration staleness) {
@@ -127,12 +125,14 @@ public final class Reply {
     return out.asSlice(0, length);
   }
 
-  /// A buffer of this thread.
-  public byte[] scratch(int bytes) {
-    if (scratch.length < bytes) {
-      scratch = new byte[bytes];
-    }
-    return scratch;
+  /// Where the next bytes of the answer go, for this thread. It holds what earlier answers left.
+  public MemorySegment room(int bytes) {
+    return out.asSlice(end, bytes);
+  }
+
+  /// So many bytes were put into the {@link #room}.
+  public void filled(int bytes) {
+    end += bytes;
   }
 
   public Reply int16(int value) {
@@ -153,14 +153,10 @@ public final class Reply {
     return this;
   }
 
-  public Reply bytes(byte[] bytes, int offset, int length) {
-    MemorySegment.copy(bytes, offset, out, Layouts.BYTE, end, length);
-    end += length;
-    return this;
-  }
-
   public Reply bytes(byte[] bytes) {
-    return bytes(bytes, 0, bytes.length);
+    MemorySegment.copy(bytes, 0, out, Layouts.BYTE, end, bytes.length);
+    end += bytes.length;
+    return this;
   }
 
   Reply zeros(int count) {
