@@ -33,8 +33,9 @@ public final class CallFailedException extends Exception {
   private final ErrorCode code;
   private final boolean mayHaveRun;
 
+  /// Without a stack trace: what it is turned into has one, and missing names are common.
   CallFailedException(ErrorCode code, String message, boolean mayHaveRun) {
-    super(message);
+    super(message, null, /* enableSuppression= */ true, /* writableStackTrace= */ false);
     this.code = code;
     this.mayHaveRun = mayHaveRun;
   }
