@@ -85,6 +85,7 @@ public final class Mount implements AutoCloseable {
       device.close();
       throw e;
     }
+    point.widenReadAhead();
     return new Mount(skerry, point, files, server, log);
   }
 

@@ -202,6 +202,14 @@ class MountTest extends MountScene {
   }
 
   @Test
+  void theKernelReadsFurtherAheadWhereTheMountMayTellItTo() throws Exception {
+    long device = (Long) Files.getAttribute(folder("one"), "unix:dev");
+    long minor = (device & 0xff) | ((device >> 12) & 0xffff_ff00L);
+    Path setting = Path.of("/sys/class/bdi/0:" + minor, "read_ahead_kb");
+    assertEquals(Files.isWritable(setting), Files.readString(setting).strip().equals("512"));
+  }
+
+  @Test
   void filesCanBeMapped() throws Exception {
     Path file = folder("one").resolve("file");
     Files.write(file, bytes(100_000));

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one version of a file. Whoever reads in order is served from a stream, which fetches
-/// ahead: the kernel asks for an eighth of a mebibyte at a time, which would wait for one storage
+/// ahead: the kernel asks for half a mebibyte or less at a time, which would wait for one storage
 /// node after the other.
 final class ReadAhead {
   /// Reads in order before a stream is begun.

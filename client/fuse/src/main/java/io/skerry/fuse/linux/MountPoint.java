@@ -11,8 +11,10 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -25,6 +27,9 @@ public record MountPoint(Path folder) {
   private static final String TYPE = "fuse.skerry";
   private static final Path TABLE = Path.of("/proc/self/mountinfo");
   private static final long COMMAND_SECONDS = 20;
+
+  /// More gains nothing, and a fault in a mapped file reads as much.
+  private static final int READ_AHEAD_KIB = 512;
 
   private static final long READ_ONLY = 1;
   private static final long NO_SETUID = 2;
@@ -111,16 +116,36 @@ public record MountPoint(Path folder) {
 
   /// Whether a file system of this kind is mounted here, alive or not.
   public boolean mounted() throws IOException {
+    return device().isPresent();
+  }
+
+  /// Its number, as MAJOR:MINOR.
+  private Optional<String> device() throws IOException {
     String wanted = escaped(folder.toString());
     for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1)) {
       String[] words = line.split(" ");
       // Fields up to the mount point are fixed; a dash stands before the type.
       int dash = List.of(words).indexOf("-");
       if (words.length > 4 && dash > 0 && words[4].equals(wanted) && words[dash + 1].equals(TYPE)) {
-        return true;
+        return Optional.of(words[2]);
       }
     }
-    return false;
+    return Optional.empty();
+  }
+
+  /// Lets the kernel read further ahead than FUSE can ask for, if this process may: that takes
+  /// root, and no container that hides the setting. For after the kernel's first request, which
+  /// lowers it.
+  public void widenReadAhead() {
+    try {
+      Optional<String> device = device();
+      if (device.isPresent()) {
+        Path setting = Path.of("/sys/class/bdi", device.get(), "read_ahead_kb");
+        Files.writeString(setting, Integer.toString(READ_AHEAD_KIB), StandardOpenOption.WRITE);
+      }
+    } catch (IOException e) {
+      // Large files are then read a little more slowly.
+    }
   }
 
   /// As the table writes names: bytes, with blanks in octal.
