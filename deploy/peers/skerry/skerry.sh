@@ -38,7 +38,7 @@ conf() {
 }
 uri() { if [ $DOOR = mount ]; then echo "$M"; else echo "skerry://$(field cluster | head -n 1)/"; fi; }
 pids() { field pid >"$D/pids"; [ $DOOR != mount ] || pgrep -f "mount /demo $M" >>"$D/pids"; echo "$D/pids"; }
-clean() { mountpoint -q "$M" && skerry unmount "$M"; skerry dev wipe >/dev/null 2>&1; rm -rf "$D"; }
+clean() { ! grep -qF " $M " /proc/mounts || skerry unmount "$M" || umount -l "$M"; skerry dev wipe >/dev/null 2>&1; rm -rf "$D"; }
 case "$1" in
   start) start;;
   stop|clean) clean;;
