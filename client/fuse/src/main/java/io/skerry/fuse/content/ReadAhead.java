@@ -7,6 +7,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadAhead {
   /// Reads in order before a stream is begun.
   private static final int STREAK = 2;
+
+  /// Then a read asks for its bytes by itself. Less would fetch them twice over a thin line.
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final FileReader reader;
   private final OpenStreams all;
@@ -56,7 +60,7 @@ final class ReadAhead {
   private int streamed(long position, MemorySegment target) throws SkerryException {
     StreamWindows windows = streamFor(position, target.byteSize());
     try {
-      return windows == null ? 0 : windows.copy(position, target);
+      return windows == null ? 0 : windows.copy(position, target, PATIENCE);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String path = reader.status().path();

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -42,10 +44,14 @@ final class StreamWindows {
 
   /// Fills the target with a stretch that lies within the file.
   ///
-  /// @return how many of its first bytes; not all if they are gone, or the stream has ended
-  int copy(long position, MemorySegment target) throws InterruptedException {
+  /// @param patience with others who read on; the stream has deadlines for each of its ranges only
+  /// @return how many of its first bytes; not all if they are gone or the stream has ended, none if
+  ///   others hold it too long
+  int copy(long position, MemorySegment target, Duration patience) throws InterruptedException {
     int length = (int) target.byteSize();
-    lock.lockInterruptibly(); // who has it waits no longer than a read of the stream
+    if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+      return 0;
+    }
     try {
       int done = 0;
       while (done < length && reach((position + done) / WINDOW_BYTES)) {

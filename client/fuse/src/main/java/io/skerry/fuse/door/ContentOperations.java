@@ -123,7 +123,7 @@ final class ContentOperations {
     }
     locks.require(handle.file());
     int wanted = Math.min(read.size(), READ_BYTES_MAX);
-    reply.filled(handle.file().read(read.offset(), reply.room(wanted)));
+    reply.filled(handle.file().read(read.offset(), reply.unfilled(wanted)));
   }
 
   void write(Operation.Write write, Reply reply) throws SkerryException, FuseFailure {

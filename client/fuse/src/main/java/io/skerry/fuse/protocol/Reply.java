@@ -126,11 +126,11 @@ public final class Reply {
   }
 
   /// Where the next bytes of the answer go, for this thread. It holds what earlier answers left.
-  public MemorySegment room(int bytes) {
+  public MemorySegment unfilled(int bytes) {
     return out.asSlice(end, bytes);
   }
 
-  /// So many bytes were put into the {@link #room}.
+  /// So many bytes were put into what was {@link #unfilled}.
   public void filled(int bytes) {
     end += bytes;
   }

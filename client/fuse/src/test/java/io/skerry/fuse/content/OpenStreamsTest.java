@@ -16,6 +16,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +72,7 @@ final class OpenStreamsTest {
   private static int copied(StreamWindows windows, int position, int length)
       throws InterruptedException {
     byte[] target = new byte[length];
-    int count = windows.copy(position, MemorySegment.ofArray(target));
+    int count = windows.copy(position, MemorySegment.ofArray(target), Duration.ZERO);
     assertArrayEquals(
         Arrays.copyOfRange(FILE, position, position + count), Arrays.copyOf(target, count));
     return count;
@@ -146,6 +147,7 @@ final class OpenStreamsTest {
     FutureTask<Integer> read = new FutureTask<>(() -> copied(windows, 0, 10));
     Thread.ofPlatform().daemon().start(read);
     waits.get();
+    assertEquals(0, copied(windows, 10, 10), "others wait no longer than they want to");
 
     now.set(REST_NANOS);
     begin(0);
