@@ -1,6 +1,7 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.config.PidFile;
+import io.skerry.cli.setup.HugePages;
 import io.skerry.cli.setup.ServerJvm;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
@@ -51,6 +52,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .redirectErrorStream(true);
     process.environment().putIfAbsent(SUSPEND_SIGNAL, SUSPEND_SIGNAL_NUMBER);
+    HugePages.ofMachine().askFor(node.role(), process.environment());
     pidFile().write(process.start().pid());
   }
 

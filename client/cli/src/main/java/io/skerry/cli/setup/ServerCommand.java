@@ -44,7 +44,9 @@ public final class ServerCommand implements Callable<Integer> {
       throw Failure.of(config + ": No such file or directory");
     }
     List<String> command = ServerJvm.command(shell, wanted, List.of("--config", file.toString()));
-    Process process = new ProcessBuilder(command).inheritIO().start();
+    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    HugePages.ofMachine().askFor(wanted, builder.environment());
+    Process process = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(process), "stop-server"));
     try {
       return process.waitFor();

@@ -133,6 +133,7 @@ public final class ServerJvm {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx" + shell.variable("SKERRY_SERVER_HEAP").orElse(HEAP_DEFAULT));
     command.addAll(FLAGS);
+    command.addAll(HugePages.ofMachine().options());
     if (role == ServerRole.METADATA) {
       command.addAll(METADATA);
     }

@@ -1,0 +1,71 @@
+package io.skerry.cli.setup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+final class HugePagesTest {
+  private static final String TUNABLES = "GLIBC_TUNABLES";
+
+  @TempDir Path folder = Path.of("");
+
+  @Test
+  void theyAreAskedForOnlyWhereTheMachineHasThem() throws IOException {
+    Path setting = folder.resolve("enabled");
+    assertFalse(HugePages.of(setting).offered());
+    assertTrue(HugePages.of(Files.writeString(setting, "always [madvise] never\n")).offered());
+
+    HugePages none = HugePages.of(Files.writeString(setting, "always madvise [never]\n"));
+    Map<String, String> environment = new HashMap<>();
+    none.askFor(ServerRole.STORAGE, environment);
+    assertEquals(Map.of(), environment);
+    assertEquals(List.of(), none.options());
+  }
+
+  @Test
+  void theLauncherAsksForTheSame() throws IOException {
+    HugePages pages = HugePages.ofMachine();
+    for (ServerRole role : ServerRole.values()) {
+      Map<String, String> environment = new HashMap<>();
+      pages.askFor(role, environment);
+      List<String> started = launched(role, Map.of());
+      assertEquals(environment.getOrDefault(TUNABLES, ""), started.getFirst());
+      assertEquals(pages.options(), started.stream().filter(it -> it.endsWith("Pages")).toList());
+    }
+  }
+
+  @Test
+  void anEmptySettingOfTheUserLeavesMallocAlone() throws IOException {
+    Map<String, String> environment = new HashMap<>(Map.of(TUNABLES, ""));
+    new HugePages(true).askFor(ServerRole.STORAGE, environment);
+    assertEquals("", launched(ServerRole.STORAGE, environment).getFirst());
+  }
+
+  /// What the launcher gives to Java: the tunables, then the arguments.
+  private List<String> launched(ServerRole role, Map<String, String> variables) throws IOException {
+    Path release = Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25\"\n");
+    Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$GLIBC_TUNABLES\" \"$@\"\n");
+    assertTrue(java.toFile().setExecutable(true));
+    String launcher = "../../deploy/src/dist/bin/skerry";
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", launcher, "server", role.word(), "--config", release.toString());
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    builder.environment().put("SKERRY_JAVA", folder.toString());
+    builder.environment().putAll(variables);
+    try (var output = builder.start().inputReader()) {
+      return output.lines().toList();
+    }
+  }
+}
