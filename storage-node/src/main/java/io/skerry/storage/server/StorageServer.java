@@ -240,7 +240,7 @@ public final class StorageServer implements AutoCloseable {
   /// connection.
   private ExecutorService workers() {
     ExecutorService workers =
-        Executors.newFixedThreadPool(WORKERS, Thread.ofPlatform().name("chunk-", 0).factory());
+        WorkQueue.pool(WORKERS, Thread.ofPlatform().name("chunk-", 0).factory());
     kept(() -> stop(workers));
     return workers;
   }
