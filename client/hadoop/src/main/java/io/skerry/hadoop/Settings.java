@@ -63,7 +63,9 @@ final class Settings {
   private static final String PREFIX = "fs." + SCHEME + '.';
   private static final long BLOCK_BYTES = 128L << 20;
   private static final long MEMORY_MIN = 4L << 20;
-  private static final long MEMORY_MAX = 64L << 20;
+
+  /// The library's own default. With half of it four streams have no room for long calls.
+  private static final long MEMORY_MAX = 128L << 20;
 
   /// Some 140,000 files.
   private static final long METADATA_MAX = 256L << 20;

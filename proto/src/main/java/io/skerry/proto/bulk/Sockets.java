@@ -28,6 +28,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ResourceLeakDetector;
 
 /// Connections of our own event loops: by Linux's interface where its library is there, since
 /// Java's wakes each loop twice (ADR 0069). HTTP/2 frames are made of the pieces that TLS delivers
@@ -61,6 +62,15 @@ public final class Sockets {
           PooledByteBufAllocator.defaultSmallCacheSize(),
           PooledByteBufAllocator.defaultNormalCacheSize(),
           PooledByteBufAllocator.defaultUseCacheForAllThreads());
+
+  static {
+    // Netty wraps some buffers to find leaks: stack traces, and one more type for the compiler at
+    // every call of a buffer. A Netty that we share is the application's to set; a relocated one
+    // is ours.
+    if (ResourceLeakDetector.class.getName().startsWith("io.skerry.")) {
+      ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    }
+  }
 
   private Sockets() {}
 
