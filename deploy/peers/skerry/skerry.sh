@@ -28,7 +28,7 @@ start() {
     head -c 4096 /dev/zero >"$M/first" && sync "$M/first" && rm "$M/first" || return 1
     awk -v a="$t0" -v b="$(now_ms)" 'BEGIN{printf "START_TO_FIRST_WRITE_S %.1f\n", (b-a)/1000}'
   else
-    local w; w=$("$PEERS_HOME/bench.sh" --cp "$(conf)" --uri "$(uri)" --base /demo --ops firstwrite --timeout 120 2>"$D/first.err" | grep FIRSTWRITE) || { echo "no first write: $w"; return 1; }
+    local w; w=$("$PEERS_HOME/bench.sh" --cp "$(conf)" --uri "$(uri)" --base /demo --ops firstwrite --timeout 120 2>"$D/first.err" | grep FIRSTWRITE) && [[ $w != *never* ]] || { echo "no first write: $w"; return 1; }
     echo "$w" | awk -v t="$t0" '{printf "START_TO_FIRST_WRITE_S %.1f\n", ($2-t)/1000}'
   fi
 }
