@@ -8,6 +8,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -75,6 +76,12 @@ abstract class MountScene {
             directory.resolve("home"));
     mounts.add(mount);
     return mount;
+  }
+
+  /// O_DIRECT. The compiler warns of its name, and cannot be told not to.
+  static OpenOption direct() throws ReflectiveOperationException {
+    return (OpenOption)
+        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
   }
 
   static byte[] bytes(int length) {

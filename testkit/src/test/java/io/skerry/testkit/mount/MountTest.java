@@ -18,7 +18,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -193,12 +192,6 @@ class MountTest extends MountScene {
         }
       }
     }
-  }
-
-  /// O_DIRECT. The compiler warns of its name, and cannot be told not to.
-  private static OpenOption direct() throws ReflectiveOperationException {
-    return (OpenOption)
-        Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.skerry.testkit.mount;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
@@ -11,6 +12,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -49,6 +51,7 @@ class MountUnderFaultsTest {
   /// 64 MiB.
   private static final int LARGE_PIECES = 128;
 
+  private static final int PAGE_BYTES = 4096;
   private static final int CHANGES = 5;
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -143,6 +146,47 @@ class MountUnderFaultsTest {
         assertArrayEquals(piece(i), copy.readNBytes(PIECE_BYTES), "piece " + i);
       }
       assertEquals(-1, copy.read());
+    }
+  }
+
+  /// Past the kernel's pages, so that nobody but the mount can have fetched ahead (ADR 0116).
+  @Test
+  @Order(1)
+  void aFileIsFetchedAheadAndReadOnAfterItsStreamHasFailed(@TempDir Path home) throws Exception {
+    LocalCluster servers = cluster.orElseThrow();
+    byte[] content = MountScene.bytes(24 << 20);
+    Files.write(mount.orElseThrow().folder().resolve("streamed"), content);
+    CliRun commands = CliRun.of(servers, home, List.of("alice"));
+    try (MountProcess hasty =
+            MountProcess.start(commands, home.resolve("mount"), "--timeout", "5", "/demo");
+        FileChannel file =
+            FileChannel.open(
+                hasty.folder().resolve("streamed"), StandardOpenOption.READ, MountScene.direct())) {
+      readUpTo(file, content, 4 * PAGE_BYTES);
+      NODES.forEach(servers::kill);
+      try {
+        readUpTo(file, content, 1 << 20);
+        assertThrows(IOException.class, () -> readUpTo(file, content, content.length));
+      } finally {
+        NODES.forEach(servers::restart);
+      }
+      await()
+          .atMost(PATIENCE)
+          .ignoreException(IOException.class)
+          .until(
+              () -> {
+                readUpTo(file, content, content.length);
+                return true;
+              });
+    }
+    servers.awaitStorageNodesUp(NODES.size());
+  }
+
+  private static void readUpTo(FileChannel file, byte[] content, int end) throws IOException {
+    ByteBuffer page = ByteBuffer.allocateDirect(2 * PAGE_BYTES).alignedSlice(PAGE_BYTES);
+    for (int at = (int) file.position(); at < end; at += PAGE_BYTES) {
+      file.read(page.clear().limit(PAGE_BYTES));
+      assertEquals(ByteBuffer.wrap(content, at, PAGE_BYTES), page.flip(), "at " + at);
     }
   }
 
