@@ -11,7 +11,9 @@ import io.skerry.proto.rpc.WriteFrame;
 
 /// The methods of the chunk service that carry blocks, with marshallers that do not copy them.
 public final class BulkMethods {
-  private static final long IDLE_BYTES_MAX = 8 << 20;
+  /// What four fast streams have fetched ahead comes and goes by as much; small heaps keep less.
+  private static final long IDLE_BYTES_MAX =
+      Math.max(8 << 20, Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   /// For messages that are received. Whoever is done with one may give its array back.
   private static final ArrayPool ARRAYS = new ArrayPool(IDLE_BYTES_MAX);
