@@ -3,7 +3,6 @@ package io.skerry.proto.types;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.Provider;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -11,15 +10,15 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Macs {
   private static final String ALGORITHM = "HmacSHA256";
 
-  /// Looking for it anew costs as much as the MAC.
-  private static final Provider PROVIDER = provider();
+  /// Has no key, and is only copied: asking a provider for one costs more than the MAC.
+  private static final Mac BLANK = blank();
 
   private Macs() {}
 
   /// The 32-byte MAC of the data.
   public static byte[] sign(byte[] key, byte[] data) {
     try {
-      Mac mac = Mac.getInstance(ALGORITHM, PROVIDER);
+      Mac mac = another();
       mac.init(new SecretKeySpec(key, ALGORITHM));
       return mac.doFinal(data);
     } catch (GeneralSecurityException e) {
@@ -27,9 +26,17 @@ public final class Macs {
     }
   }
 
-  private static Provider provider() {
+  private static Mac another() throws GeneralSecurityException {
     try {
-      return Mac.getInstance(ALGORITHM).getProvider();
+      return (Mac) BLANK.clone();
+    } catch (CloneNotSupportedException e) {
+      return Mac.getInstance(ALGORITHM, BLANK.getProvider()); // one that an application has chosen
+    }
+  }
+
+  private static Mac blank() {
+    try {
+      return Mac.getInstance(ALGORITHM, Mac.getInstance(ALGORITHM).getProvider());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java has no " + ALGORITHM, e);
     }
