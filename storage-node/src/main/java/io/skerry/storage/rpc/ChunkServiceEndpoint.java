@@ -15,11 +15,16 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.security.PeerIdentity;
+import java.util.concurrent.Semaphore;
 
 /// The chunk service, with marshallers that leave blocks where they lie.
 public final class ChunkServiceEndpoint implements BindableService {
+  /// As many as one connection may have calls. Readers beyond them make a call for each read.
+  private static final int LINES_MAX = 128;
+
   private final ChunkCalls calls;
   private final Onward onward;
+  private final Semaphore lines = new Semaphore(LINES_MAX);
 
   public ChunkServiceEndpoint(ChunkCalls calls, Onward onward) {
     this.calls = calls;
@@ -33,6 +38,7 @@ public final class ChunkServiceEndpoint implements BindableService {
         .addMethod(BulkMethods.relay(), ServerCalls.asyncBidiStreamingCall(this::relay))
         .addMethod(BulkMethods.put(), ServerCalls.asyncUnaryCall(this::put))
         .addMethod(BulkMethods.read(), ServerCalls.asyncServerStreamingCall(this::read))
+        .addMethod(BulkMethods.reads(), ServerCalls.asyncBidiStreamingCall(this::reads))
         .build();
   }
 
@@ -63,11 +69,21 @@ public final class ChunkServiceEndpoint implements BindableService {
   }
 
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {
-    ReadCall call =
-        new ReadCall(
+    ReadCall.alone(
+        calls,
+        PeerIdentity.CALLER.get(),
+        (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames,
+        request);
+  }
+
+  private StreamObserver<ReadRequest> reads(StreamObserver<BulkMessage<ReadFrame>> frames) {
+    ReadLine line =
+        new ReadLine(
             calls,
             PeerIdentity.CALLER.get(),
-            (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames);
-    call.begin(request);
+            (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames,
+            lines);
+    line.begin();
+    return line;
   }
 }

@@ -29,31 +29,46 @@ final class ReadCall implements StallWatch.Stream {
 
   /// A range of the library is handed to the transport at once, so it outlasts no capability here,
   /// however slow the line is. Only fast streams ask for more in one call (ADR 0115).
-  private static final int ON_READY_BYTES = 1 << 20;
+  static final int ON_READY_BYTES = 1 << 20;
 
   private final ChunkCalls calls;
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
+  private final Runnable served;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Range> range = Optional.empty();
   private long expiresAtMillis;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
 
+  /// @param frames is told of a refusal, but not of the end
+  /// @param served is run when the last frame is with the transport
   ReadCall(
       ChunkCalls calls,
       PeerIdentity caller,
-      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames) {
+      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames,
+      Runnable served) {
     this.calls = calls;
     this.caller = caller;
     this.frames = frames;
+    this.served = served;
+  }
+
+  /// A read that has a call to itself.
+  static void alone(
+      ChunkCalls calls,
+      PeerIdentity caller,
+      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames,
+      ReadRequest request) {
+    ReadCall read = new ReadCall(calls, caller, frames, frames::onCompleted);
+    frames.setOnCancelHandler(read::close);
+    frames.setOnReadyThreshold(ON_READY_BYTES);
+    frames.setOnReadyHandler(read::pump);
+    read.begin(request);
   }
 
   void begin(ReadRequest request) {
-    frames.setOnCancelHandler(this::close);
-    frames.setOnReadyThreshold(ON_READY_BYTES);
-    frames.setOnReadyHandler(this::pump);
     calls.stalls().add(this);
     enter(request);
   }
@@ -100,7 +115,7 @@ final class ReadCall implements StallWatch.Stream {
     if (request.getDoubted()) {
       calls.doubts().heard(key);
       close();
-      frames.onCompleted();
+      served.run();
       return;
     }
     try {
@@ -119,7 +134,8 @@ final class ReadCall implements StallWatch.Stream {
     }
   }
 
-  private synchronized void pump() {
+  /// Sends what the transport takes now.
+  synchronized void pump() {
     if (closed || range.isEmpty()) {
       return;
     }
@@ -137,7 +153,7 @@ final class ReadCall implements StallWatch.Stream {
         calls.counters().bytesRead().add(bytes);
         if (left.advance(run.checksums().size())) {
           close();
-          frames.onCompleted();
+          served.run();
           return;
         }
       }
@@ -175,7 +191,7 @@ final class ReadCall implements StallWatch.Stream {
     frames.onError(Failures.answer(failure, chunk, calls.counters()));
   }
 
-  private synchronized void close() {
+  synchronized void close() {
     if (closed) {
       return;
     }

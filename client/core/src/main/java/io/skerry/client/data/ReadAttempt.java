@@ -1,9 +1,14 @@
 package io.skerry.client.data;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMessage;
+import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.ErrorTrailer;
@@ -15,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 /// One range on its way from one member. All attempts for a range are guarded by one lock, on which
 /// the reader of the range waits.
 final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessage<ReadFrame>> {
+  /// Nobody may have waited for a range that was fetched ahead; it does not stay for ever.
+  private static final long CALL_SECONDS = 120;
+
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long STALL_OF_SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -31,6 +39,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private final long startedAt = System.nanoTime();
   private final List<BlockRun> frames = new ArrayList<>();
   private Optional<ClientCallStreamObserver<ReadRequest>> stream = Optional.empty();
+  private Optional<ReadLine> line = Optional.empty();
   private Optional<String> failure = Optional.empty();
   private boolean blamed;
   private boolean complete;
@@ -47,6 +56,42 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
 
   ChunkMember member() {
     return member;
+  }
+
+  BlockRequest request() {
+    return request;
+  }
+
+  ReadRequest message() {
+    return ReadRequest.newBuilder()
+        .setCapability(member.proof())
+        .setFirstBlock(request.firstBlock())
+        .setBlocks(request.blocks())
+        .build();
+  }
+
+  /// Sends the request; nothing waits here.
+  void ask() {
+    synchronized (lock) {
+      line = nodes.lines(member).ask(this, () -> call(BulkMethods.reads()));
+      if (line.isEmpty()) {
+        askAlone();
+      }
+    }
+  }
+
+  /// The same by a call of its own; also when a line has ended without a word about it.
+  void askAlone() {
+    synchronized (lock) {
+      if (!ended()) {
+        ClientCalls.asyncServerStreamingCall(call(BulkMethods.read()), message(), this);
+      }
+    }
+  }
+
+  private <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method) {
+    return nodes.call(
+        member, method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
   }
 
   @Override
@@ -102,6 +147,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
 
   private void fail(String why, boolean nodeIsToBlame) {
     over(why, nodeIsToBlame);
+    line.ifPresent(it -> it.giveUp(this, why));
     stream.ifPresent(requests -> requests.cancel(why, null));
   }
 

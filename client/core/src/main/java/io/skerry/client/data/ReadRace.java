@@ -1,9 +1,5 @@
 package io.skerry.client.data;
 
-import io.grpc.CallOptions;
-import io.grpc.stub.ClientCalls;
-import io.skerry.proto.bulk.BulkMethods;
-import io.skerry.proto.rpc.ReadRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -14,9 +10,6 @@ import java.util.concurrent.TimeUnit;
 /// one beside it when it is silent for longer than it mostly is (hedged requests: Dean and Barroso,
 /// "The Tail at Scale", 2013).
 final class ReadRace {
-  /// Nobody may have waited for a range that was fetched ahead; it does not stay for ever.
-  private static final long CALL_SECONDS = 120;
-
   /// When as many nodes are asked twice as may be, there is room for one more a little later.
   private static final long HEDGE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -73,17 +66,7 @@ final class ReadRace {
     synchronized (lock) {
       ReadAttempt attempt = new ReadAttempt(member, nodes, request, lock);
       running.add(attempt);
-      ClientCalls.asyncServerStreamingCall(
-          nodes.call(
-              member,
-              BulkMethods.read(),
-              CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)),
-          ReadRequest.newBuilder()
-              .setCapability(member.proof())
-              .setFirstBlock(request.firstBlock())
-              .setBlocks(request.blocks())
-              .build(),
-          attempt);
+      attempt.ask();
     }
   }
 

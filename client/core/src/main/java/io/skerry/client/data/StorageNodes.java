@@ -54,6 +54,10 @@ public final class StorageNodes {
     }
   }
 
+  ReadLines lines(ChunkMember member) {
+    return record(member).lines;
+  }
+
   /// The member failed or was silent just now.
   void failed(ChunkMember member) {
     record(member).suspectUntil.set(System.nanoTime() + SUSPECT_NANOS);
@@ -197,6 +201,7 @@ public final class StorageNodes {
     private final String site;
     private final AtomicLong suspectUntil = new AtomicLong(System.nanoTime());
     private final AnswerTimes times = new AnswerTimes(System::nanoTime);
+    private final ReadLines lines = new ReadLines();
     private final AtomicLong frameAt = new AtomicLong(System.nanoTime());
     private final AtomicLong read = new AtomicLong();
     private final AtomicLong written = new AtomicLong();
