@@ -17,7 +17,6 @@ by_library() {
     awk '$1 == "seq_write" { print $1, $6 } $1 == "seq_read" { print "seq_read_cold", $6 } $1 == "create_empty" || $1 == "stat" { print $1, $5 }' |
     sed "s/^/$round library /"
 }
-median() { awk -v k="$1 $2" '$1 > 0 && $2 " " $3 == k { print $4 }' "$R" | sort -n | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
 {
   # All streams first: the servers purge for a while what the other rounds have made.
   for round in $(seq 0 "${1:-5}"); do
@@ -29,7 +28,4 @@ median() { awk -v k="$1 $2" '$1 > 0 && $2 " " $3 == k { print $4 }' "$R" | sort 
     by_library meta --threads 16 --seconds 4
   done
 } | tee "$R"
-for measure in seq_write seq_read_cold create_empty stat; do
-  awk -v m=$measure -v a="$(median mount $measure)" -v b="$(median library $measure)" \
-    'BEGIN { printf "%-14s mount %7.0f  library %7.0f  ratio %.2f\n", m, a, b, a / b }'
-done
+for measure in seq_write seq_read_cold create_empty stat; do ratio "$R" $measure mount library; done
