@@ -261,6 +261,7 @@ public final class MembershipHandlers
             .setIncarnation(leader.incarnation())
             .setTimeMillis(mutations.nowMillis())
             .setLeaseMillis((int) leader.nodeLease().toMillis())
+            .setFormatLevel(access.rows().formatLevel())
             .setCapabilityMillis(grants.validityMillis())
             .setServers(ClusterReplies.servers(leader.peers()));
     if (role != Role.METADATA) {

@@ -288,6 +288,7 @@ final class ThreeServersTest {
 
     assertTrue(reply.getNode() > 0);
     assertEquals(1, reply.getMacKeysCount());
+    assertEquals(FormatLevel.NEWEST, reply.getFormatLevel());
     assertEquals(32, reply.getMacKeys(0).getReceiptKey().size());
     assertRefused(
         ErrorCode.CLOCK_SKEW,

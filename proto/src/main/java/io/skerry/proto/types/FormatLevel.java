@@ -16,8 +16,11 @@ public final class FormatLevel {
   /// A pause of the comparing of digests, sessions that members of placement groups wait for.
   public static final int FOURTH = 4;
 
+  /// Further column families for the large chunks of storage nodes.
+  public static final int FIFTH = 5;
+
   /// The highest that this version has.
-  public static final int NEWEST = FOURTH;
+  public static final int NEWEST = FIFTH;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 

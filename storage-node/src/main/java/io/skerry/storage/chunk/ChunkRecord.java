@@ -1,6 +1,7 @@
 package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.ChunkDigest;
+import java.util.OptionalInt;
 
 /// A sealed chunk that the node holds durably.
 ///
@@ -8,15 +9,20 @@ import io.skerry.proto.types.ChunkDigest;
 /// @param checksum CRC-32C of all sealed blocks in order
 /// @param blockBytes plaintext bytes of every block but the last
 /// @param epoch of the placement group when it was written
-/// @param bulk whether its blocks came as one ingested file, not through the write-ahead log
+/// @param family number of the column family that has its file, if it is a bulk chunk
 public record ChunkRecord(
     ChunkKey key,
     int length,
     int checksum,
     int blockBytes,
     int epoch,
-    boolean bulk,
+    OptionalInt family,
     long writtenAtMillis) {
+
+  /// Whether its blocks came as one ingested file, not through the write-ahead log.
+  public boolean bulk() {
+    return family.isPresent();
+  }
 
   /// What it adds to a digest.
   public ChunkDigest digest() {

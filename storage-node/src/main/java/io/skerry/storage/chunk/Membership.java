@@ -20,6 +20,7 @@ import java.util.Optional;
 /// @param keys by version
 /// @param revocations of the time in which capabilities may still live that were given before
 /// @param scrubPaused whether chunks are read again only if somebody doubts them
+/// @param formatLevel of the cluster; 0 if the leader has not told
 public record Membership(
     int node,
     long incarnation,
@@ -30,7 +31,8 @@ public record Membership(
     Map<Integer, NodeKeys> keys,
     List<Integer> groups,
     Revocations revocations,
-    boolean scrubPaused) {
+    boolean scrubPaused,
+    int formatLevel) {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /// What the time that issuers know of the leader's may be off by.

@@ -54,7 +54,8 @@ public final class MembershipMessages {
         keys,
         reply.getGroupsList(),
         revocations(reply),
-        reply.getScrubPaused());
+        reply.getScrubPaused(),
+        reply.getFormatLevel());
   }
 
   private static Revocations revocations(HeartbeatReply reply) {

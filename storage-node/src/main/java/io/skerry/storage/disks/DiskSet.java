@@ -2,6 +2,7 @@ package io.skerry.storage.disks;
 
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.IncarnationMemory;
+import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
@@ -94,6 +95,11 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   /// The chunks of all disks that are in use.
   public ChunkStore store() {
     return store;
+  }
+
+  /// Uses the formats that the cluster allows by now.
+  public void follow(Membership member) {
+    disks.forEach(disk -> disk.store().formatLevel(member.formatLevel()));
   }
 
   /// The directories that are in use, never none.

@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,8 +115,9 @@ public final class StorageServer implements AutoCloseable {
                   workers));
       NodeMetrics metrics = kept(new NodeMetrics(counters));
       describe(metrics, calls, desk, groups);
-
-      ready = membership.start(() -> disks.store().failure().isPresent(), groups::follow);
+      Consumer<Membership> told = disks::follow;
+      ready =
+          membership.start(() -> disks.store().failure().isPresent(), told.andThen(groups::follow));
       scrubs.forEach(Scrub::start);
       status = kept(StatusEndpoint.start(config.statusListen(), this::health, metrics::text));
       started = true;

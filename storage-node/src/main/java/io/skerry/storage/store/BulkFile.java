@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.EnvOptions;
-import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 import org.slf4j.Logger;
@@ -101,18 +100,18 @@ final class BulkFile implements AutoCloseable {
 
   /// Finishing syncs the file, ingesting syncs its new name and the manifest: afterwards the blocks
   /// survive a power cut.
-  void ingest() {
-    var _ =
-        database.change(
-            handles -> {
-              try (var _ = database.syncs().begin();
-                  IngestExternalFileOptions options =
-                      new IngestExternalFileOptions().setMoveFiles(true)) {
-                writer.finish();
-                handles.db().ingestExternalFile(handles.bulk(), List.of(file.toString()), options);
-              }
-              return true;
-            });
+  ///
+  /// @return the number of the family that has them
+  int ingest() {
+    return database.change(
+        handles -> {
+          try (var _ = database.syncs().begin()) {
+            writer.finish();
+            BulkFamily family = handles.bulk().withRoom();
+            family.ingest(List.of(file));
+            return family.number();
+          }
+        });
   }
 
   @Override

@@ -54,23 +54,18 @@ final class ChunkDatabase implements AutoCloseable {
       EnvOptions environment = kept(resources, new EnvOptions());
       Options bulkFile = kept(resources, DatabaseSettings.bulkFile());
       List<ColumnFamilyHandle> families = new ArrayList<>();
-      RocksDB db =
-          RocksDB.open(
-              options,
-              directory.toString(),
-              List.of(
-                  family("default", rows),
-                  family("chunks", rows),
-                  family("blocks", blocks),
-                  family("bulk", rows)),
-              families);
-      resources.add(db);
+      List<ColumnFamilyDescriptor> wanted =
+          new ArrayList<>(
+              List.of(family("default", rows), family("chunks", rows), family("blocks", blocks)));
+      BulkFamilies.names(directory).forEach(name -> wanted.add(family(name, rows)));
+      RocksDB db = kept(resources, RocksDB.open(options, directory.toString(), wanted, families));
       resources.addAll(families);
+      BulkFamilies bulk =
+          kept(resources, new BulkFamilies(db, rows, families.subList(3, families.size())));
       opened = true;
       return new ChunkDatabase(
           resources,
-          new Handles(
-              db, families.get(1), families.get(2), families.get(3), environment, bulkFile));
+          new Handles(db, families.get(1), families.get(2), bulk, environment, bulkFile));
     } finally {
       if (!opened) {
         closeAll(resources);
@@ -114,6 +109,11 @@ final class ChunkDatabase implements AutoCloseable {
   /// Completes when the disk has synced a write.
   CompletableFuture<Boolean> probe() {
     return calls.begin(() -> run(ChunkDatabase::tryWrite, Use.LOOK));
+  }
+
+  /// See {@link BulkFamilies#limit}. Touches neither the disk nor native objects.
+  void limitFamilies(int files) {
+    handles.bulk().limit(files);
   }
 
   DiskCalls calls() {
@@ -279,7 +279,7 @@ final class ChunkDatabase implements AutoCloseable {
       RocksDB db,
       ColumnFamilyHandle chunks,
       ColumnFamilyHandle blocks,
-      ColumnFamilyHandle bulk,
+      BulkFamilies bulk,
       EnvOptions environment,
       Options bulkFile) {}
 }

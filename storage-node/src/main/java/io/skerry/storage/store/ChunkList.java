@@ -5,6 +5,7 @@ import io.skerry.storage.chunk.ChunkRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -33,15 +34,17 @@ final class ChunkList {
     return keys;
   }
 
-  /// The first bulk chunk behind a key that has no row, unless it is too far away.
+  /// The first chunk behind a key that has no row, of the family where new files go, unless it is
+  /// too far away.
   static Optional<ChunkKey> bulkBehind(ChunkDatabase.Handles handles, ChunkKey absent)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions().setFillCache(false);
         RocksIterator rows = handles.db().newIterator(handles.chunks(), options)) {
+      OptionalInt family = OptionalInt.of(handles.bulk().withRoom().number());
       int seen = 0;
       for (rows.seek(ChunkKeys.row(absent)); rows.isValid() && seen < ROWS_MAX; rows.next()) {
         Optional<ChunkRecord> chunk = ChunkRowCodec.readable(rows.key(), rows.value());
-        if (chunk.filter(ChunkRecord::bulk).isPresent()) {
+        if (chunk.filter(it -> it.family().equals(family)).isPresent()) {
           return chunk.map(ChunkRecord::key);
         }
         seen++;

@@ -5,9 +5,10 @@ import io.skerry.storage.chunk.ChunkRecord;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 
-/// Bytes of a row of `chunks`: version, flags, length, checksum, block size, epoch, time. Fields
-/// are only ever added behind.
+/// Bytes of a row of `chunks`: version, flags, length, checksum, block size, epoch, time, and the
+/// family unless it is the first. Fields are only ever added behind.
 final class ChunkRowCodec {
   private static final byte VERSION = 1;
   private static final int SEALED = 1;
@@ -17,15 +18,17 @@ final class ChunkRowCodec {
   private ChunkRowCodec() {}
 
   static byte[] encode(ChunkRecord chunk) {
-    return ByteBuffer.allocate(BYTES)
-        .put(VERSION)
-        .put((byte) (SEALED | (chunk.bulk() ? BULK : 0)))
-        .putInt(chunk.length())
-        .putInt(chunk.checksum())
-        .putInt(chunk.blockBytes())
-        .putInt(chunk.epoch())
-        .putLong(chunk.writtenAtMillis())
-        .array();
+    int family = chunk.family().orElse(0);
+    ByteBuffer row =
+        ByteBuffer.allocate(BYTES + (family == 0 ? 0 : Integer.BYTES))
+            .put(VERSION)
+            .put((byte) (SEALED | (chunk.bulk() ? BULK : 0)))
+            .putInt(chunk.length())
+            .putInt(chunk.checksum())
+            .putInt(chunk.blockBytes())
+            .putInt(chunk.epoch())
+            .putLong(chunk.writtenAtMillis());
+    return (family == 0 ? row : row.putInt(family)).array();
   }
 
   /// The chunk of a row; none if the row is damaged. Such a chunk cannot be read, so it does not
@@ -51,8 +54,10 @@ final class ChunkRowCodec {
       int checksum = bytes.getInt();
       int blockBytes = bytes.getInt();
       int epoch = bytes.getInt();
-      return new ChunkRecord(
-          key, length, checksum, blockBytes, epoch, (flags & BULK) != 0, bytes.getLong());
+      long writtenAtMillis = bytes.getLong();
+      int number = bytes.hasRemaining() ? bytes.getInt() : 0;
+      OptionalInt family = (flags & BULK) == 0 ? OptionalInt.empty() : OptionalInt.of(number);
+      return new ChunkRecord(key, length, checksum, blockBytes, epoch, family, writtenAtMillis);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("row of " + key + " is cut short", e);
     }

@@ -4,8 +4,9 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -13,12 +14,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /// Removes the blocks of bulk chunks that have no row any more. Each chunk is a file of its own,
 /// which is dropped whole: no tombstone, no compaction. One thread takes all that wait, so that
-/// they share one synced change of the database's list of files.
+/// those of a family share one synced change of its list of files.
 final class DropLoop implements AutoCloseable {
   private static final int WAITING_MAX = 1_024;
   private static final long IDLE_SECONDS = 10;
@@ -41,23 +40,6 @@ final class DropLoop implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().name("chunk-drop").factory());
     executor.allowCoreThreadTimeOut(true);
-  }
-
-  /// Whether a file may hold blocks of the chunk. Looking for them opens the file of the next
-  /// chunk, whose damage is neither this one's nor the disk's.
-  static boolean present(ChunkDatabase.Handles handles, ChunkKey key) throws RocksDBException {
-    try (var blocks = handles.db().newIterator(handles.bulk())) {
-      blocks.seek(ChunkKeys.block(key, 0));
-      blocks.status();
-      return blocks.isValid()
-          && Arrays.compareUnsigned(blocks.key(), ChunkKeys.behindLastBlock(key)) < 0;
-    } catch (RocksDBException e) {
-      Status.Code code = e.getStatus() == null ? Status.Code.Undefined : e.getStatus().getCode();
-      if (code != Status.Code.Corruption && code != Status.Code.IOError) {
-        throw e;
-      }
-      return true;
-    }
   }
 
   /// Completes when no block is left, exceptionally with a {@link ChunkRefusedException}.
@@ -84,9 +66,8 @@ final class DropLoop implements AutoCloseable {
       return; // an earlier run took them along
     }
     try {
-      List<Waiting> left = database.change(handles -> dropFiles(handles, taken));
-      taken.stream().filter(one -> !left.contains(one)).forEach(one -> one.done.complete(null));
-      left.forEach(this::dropBlocks);
+      Map<ChunkKey, List<BulkFamily>> left = dropFiles(taken.stream().map(Waiting::key).toList());
+      taken.forEach(waiting -> dropBlocks(waiting, left.getOrDefault(waiting.key, List.of())));
     } catch (ChunkRefusedException e) {
       taken.forEach(waiting -> waiting.refuse(e));
     } catch (RuntimeException e) {
@@ -97,33 +78,35 @@ final class DropLoop implements AutoCloseable {
     }
   }
 
-  /// @return those of which blocks are left, in a file that holds others too
-  private static List<Waiting> dropFiles(ChunkDatabase.Handles handles, List<Waiting> taken)
-      throws RocksDBException {
-    List<byte[]> ranges = new ArrayList<>();
-    for (Waiting waiting : taken) {
-      ranges.add(ChunkKeys.block(waiting.key, 0));
-      ranges.add(ChunkKeys.behindLastBlock(waiting.key));
-    }
-    handles.db().deleteFilesInRanges(handles.bulk(), ranges, false);
-    List<Waiting> left = new ArrayList<>();
-    for (Waiting waiting : taken) {
-      if (present(handles, waiting.key)) {
-        left.add(waiting);
+  /// A call for each family: all of them together may take as long as a disk that hangs.
+  ///
+  /// @return where blocks are left, in a file that holds others too
+  private Map<ChunkKey, List<BulkFamily>> dropFiles(List<ChunkKey> keys) {
+    Map<ChunkKey, List<BulkFamily>> left = new HashMap<>();
+    for (BulkFamily family : database.use(handles -> handles.bulk().holdersOfAny(keys))) {
+      for (ChunkKey key : database.change(_ -> family.dropFiles(keys))) {
+        left.computeIfAbsent(key, _ -> new ArrayList<>()).add(family);
       }
     }
     return left;
   }
 
-  private void dropBlocks(Waiting waiting) {
+  private void dropBlocks(Waiting waiting, List<BulkFamily> families) {
+    if (families.isEmpty()) {
+      waiting.done.complete(null);
+      return;
+    }
     var _ =
         commits
             .submit(
-                (handles, batch) ->
+                (handles, batch) -> {
+                  for (BulkFamily family : families) {
                     batch.deleteRange(
-                        handles.bulk(),
+                        family.handle(),
                         ChunkKeys.block(waiting.key, 0),
-                        ChunkKeys.behindLastBlock(waiting.key)),
+                        ChunkKeys.behindLastBlock(waiting.key));
+                  }
+                },
                 counted -> {})
             .whenComplete(
                 (done, failure) -> {

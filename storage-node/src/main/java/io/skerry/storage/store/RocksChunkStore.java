@@ -2,6 +2,7 @@ package io.skerry.storage.store;
 
 import io.skerry.proto.bulk.ArrayPool;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -172,7 +173,7 @@ public final class RocksChunkStore implements DiskStore {
   private CompletableFuture<Void> drop(ChunkKey key) {
     byte[] row = rowOrDamage(key);
     if (row.length == 0) {
-      return database.use(handles -> DropLoop.present(handles, key))
+      return database.use(handles -> !handles.bulk().holdersOfAny(List.of(key)).isEmpty())
           ? drops.submit(key)
           : CompletableFuture.completedFuture(null);
     }
@@ -271,7 +272,7 @@ public final class RocksChunkStore implements DiskStore {
   public long bytes() {
     return database.use(
         h ->
-            h.db().getLongProperty(h.bulk(), "rocksdb.live-sst-files-size")
+            h.bulk().bytes()
                 + h.db().getLongProperty(h.blocks(), "rocksdb.live-sst-files-size")
                 + h.db().getLongProperty(h.blocks(), "rocksdb.live-blob-file-size")
                 + h.db().getLongProperty(h.blocks(), "rocksdb.cur-size-all-mem-tables"));
@@ -320,6 +321,13 @@ public final class RocksChunkStore implements DiskStore {
     Env.getDefault()
         .incBackgroundThreadsIfNeeded(disks, Priority.HIGH)
         .incBackgroundThreadsIfNeeded(disks, Priority.LOW);
+  }
+
+  /// Lets it write what versions below this level of the cluster could not open.
+  public void formatLevel(int level) {
+    if (level >= FormatLevel.FIFTH) {
+      database.limitFamilies(BulkFamilies.FILES_MAX);
+    }
   }
 
   /// The way of everything that may wait for this disk.

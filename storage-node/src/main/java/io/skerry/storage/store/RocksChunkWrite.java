@@ -9,6 +9,7 @@ import io.skerry.storage.chunk.SealedBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /// One chunk being written: kept in memory while it is small, else in a {@link BulkFile}.
@@ -62,10 +63,10 @@ final class RocksChunkWrite implements ChunkWrite {
       throw new IllegalStateException(key + " is sealed");
     }
     sealing = true;
+    OptionalInt family =
+        bulk.isPresent() ? OptionalInt.of(ingest(bulk.get())) : OptionalInt.empty();
     ChunkRecord chunk =
-        new ChunkRecord(
-            key, length, checksum, blockBytes, epoch, bulk.isPresent(), store.clockMillis());
-    bulk.ifPresent(this::ingest);
+        new ChunkRecord(key, length, checksum, blockBytes, epoch, family, store.clockMillis());
     List<byte[]> values = small;
     committing = true;
     return store
@@ -82,9 +83,9 @@ final class RocksChunkWrite implements ChunkWrite {
         .thenApply(done -> chunk);
   }
 
-  private void ingest(BulkFile file) {
+  private int ingest(BulkFile file) {
     try {
-      file.ingest();
+      return file.ingest();
     } catch (ChunkRefusedException e) {
       if (e.code() == ErrorCode.CHECKSUM_MISMATCH) {
         store.doubtBulkBehind(key);

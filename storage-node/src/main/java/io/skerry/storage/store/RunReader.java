@@ -59,7 +59,7 @@ final class RunReader {
     byte[] overwritten = Arrays.copyOfRange(bytes, at, at + BlockValue.HEADER_BYTES);
     byte[] key = ChunkKeys.block(chunk.key(), block);
     int room = bytes.length - at;
-    ColumnFamilyHandle family = chunk.bulk() ? handles.bulk() : handles.blocks();
+    ColumnFamilyHandle family = chunk.bulk() ? handles.bulk().of(chunk).handle() : handles.blocks();
     int length = handles.db().get(family, options, key, 0, key.length, bytes, at, room);
     if (length == RocksDB.NOT_FOUND || length > room) {
       throw mismatch("a block of " + chunk.key() + " is missing");

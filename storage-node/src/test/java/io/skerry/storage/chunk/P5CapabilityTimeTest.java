@@ -8,6 +8,7 @@ import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,8 @@ class P5CapabilityTimeTest {
             Map.of(1, new NodeKeys(1, KEY, KEY)),
             List.of(1),
             Revocations.NONE,
-            false);
+            false,
+            FormatLevel.NEWEST);
     Capability capability =
         new Capability(
             ChunkId.of(77, 1, 5), 9, 1, ChunkOperation.READ, "alice", 4, expiresAtMillis);

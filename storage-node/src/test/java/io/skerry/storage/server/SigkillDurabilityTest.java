@@ -11,8 +11,14 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.PresentedCapability;
+import io.skerry.storage.chunk.Verification;
+import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.Fillers;
 import io.skerry.storage.testing.ChunkCaller;
 import io.skerry.storage.testing.MembershipDouble;
 import io.skerry.storage.testing.NodeFolder;
@@ -23,7 +29,9 @@ import io.skerry.storage.testing.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +113,35 @@ final class SigkillDurabilityTest {
     }
   }
 
+  /// Until then an older version must be able to open the disk.
+  @Test
+  void p1_aFullFamilyIsFollowedByAnotherOnceTheClusterAllowsIt() throws Exception {
+    try (DataDirectory data = openData()) {
+      new Fillers().fill(data.store(), Fillers.FAMILY);
+    }
+    metadata.formatLevel(FormatLevel.FOURTH);
+    List<ChunkId> ids = new ArrayList<>();
+    try (NodeProcess node = NodeProcess.ready(folder)) {
+      ids.add(write(500_000));
+      metadata.formatLevel(FormatLevel.FIFTH);
+      int beats = metadata.beats().size();
+      await().atMost(Duration.ofSeconds(60)).until(() -> metadata.beats().size() >= beats + 3);
+      ids.add(write(500_000));
+      node.kill();
+    }
+    try (DataDirectory data = openData()) {
+      for (int family = 0; family < ids.size(); family++) {
+        ChunkRecord chunk = data.store().find(new ChunkKey(4, ids.get(family))).orElseThrow();
+        assertEquals(family, chunk.family().orElseThrow());
+        Verification.verify(data.store(), chunk);
+      }
+    }
+  }
+
+  private DataDirectory openData() throws Exception {
+    return DataDirectory.open(directory.resolve("data"), "skerry-test", "s1", Clock.systemUTC());
+  }
+
   /// P1: the table of a large chunk, its name, the manifest and then the row; the log for a small
   /// one.
   @Test
@@ -118,10 +155,15 @@ final class SigkillDurabilityTest {
 
   private void assertSynced(SyncTrace trace, int length, String names) throws IOException {
     int before = trace.synced().size();
-    ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, 1, counter.getAndIncrement());
-    alice.write(capability(id, ChunkOperation.WRITE), content(id, length));
+    write(length);
     String synced = trace.synced().stream().skip(before).collect(Collectors.joining(" "));
     assertTrue(synced.matches(names), synced);
+  }
+
+  private ChunkId write(int length) {
+    ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, 1, counter.getAndIncrement());
+    alice.write(capability(id, ChunkOperation.WRITE), content(id, length));
+    return id;
   }
 
   @Test

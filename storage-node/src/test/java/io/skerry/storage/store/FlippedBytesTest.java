@@ -114,7 +114,11 @@ final class FlippedBytesTest {
                     handles
                         .db()
                         .flush(
-                            options, List.of(handles.blocks(), handles.bulk(), handles.chunks()));
+                            options,
+                            List.of(
+                                handles.blocks(),
+                                handles.bulk().withRoom().handle(),
+                                handles.chunks()));
                   }
                   return true;
                 });
@@ -128,7 +132,8 @@ final class FlippedBytesTest {
             .database()
             .use(
                 handles -> {
-                  for (ColumnFamilyHandle family : List.of(handles.blocks(), handles.bulk())) {
+                  for (ColumnFamilyHandle family :
+                      List.of(handles.blocks(), handles.bulk().withRoom().handle())) {
                     handles.db().compactRange(family);
                   }
                   return true;

@@ -253,7 +253,8 @@ final class RocksChunkStoreTest {
         .database()
         .use(
             handles ->
-                DropLoop.present(handles, key)
+                handles.db().get(handles.bulk().withRoom().handle(), ChunkKeys.block(key, 3))
+                        != null
                     || handles.db().get(handles.blocks(), ChunkKeys.block(key, 0)) != null
                     || handles.db().get(handles.blocks(), ChunkKeys.block(key, 3)) != null);
   }

@@ -21,6 +21,7 @@ import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
@@ -58,6 +59,7 @@ public final class MembershipDouble
   private volatile String leader = "";
   private volatile long incarnation = INCARNATION;
   private volatile int leaseMillis = 10_000;
+  private volatile int formatLevel = FormatLevel.NEWEST;
 
   public MembershipDouble(TestAuthority authority) throws Exception {
     this.server =
@@ -75,6 +77,10 @@ public final class MembershipDouble
 
   public String address() {
     return "127.0.0.1:" + server.getPort();
+  }
+
+  public void formatLevel(int level) {
+    formatLevel = level;
   }
 
   public int nodeId(String name) {
@@ -151,6 +157,7 @@ public final class MembershipDouble
             .setIncarnation(incarnation)
             .setTimeMillis(System.currentTimeMillis())
             .setLeaseMillis(leaseMillis)
+            .setFormatLevel(formatLevel)
             .addMacKeys(
                 MacKey.newBuilder()
                     .setVersion(KEY_VERSION)
