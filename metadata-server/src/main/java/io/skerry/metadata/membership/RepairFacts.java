@@ -9,15 +9,20 @@ import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// What the data groups, as applied here, say of members that come or go. What is true here of a
 /// sweep stays true for the member as it is, so a replica that is behind only decides later.
@@ -77,17 +82,8 @@ public final class RepairFacts {
 
   /// Whether a node has been told to delete a chunk of a group, and has not yet.
   private static boolean deleting(StateReader state, int node, int pg) {
-    RowRange<Garbage> range = Garbage.all();
-    while (true) {
-      List<Garbage> page = state.scan(range, PAGE);
-      if (page.stream().anyMatch(row -> row.pg() == pg && row.nodes().contains(node))) {
-        return true;
-      }
-      if (page.size() < PAGE) {
-        return false;
-      }
-      range = range.after(page.get(page.size() - 1).key());
-    }
+    return rows(state, Garbage.all(), Garbage::key)
+        .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
   }
 
   /// Whether somebody may still commit what was written to a group before it was as it is now.
@@ -96,17 +92,8 @@ public final class RepairFacts {
   }
 
   private static boolean writtenBefore(StateReader state, PlacementGroup group) {
-    RowRange<Allocation> range = Allocation.all();
-    while (true) {
-      List<Allocation> page = state.scan(range, PAGE);
-      if (page.stream().anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch())) {
-        return true;
-      }
-      if (page.size() < PAGE) {
-        return false;
-      }
-      range = range.after(page.get(page.size() - 1).key());
-    }
+    return rows(state, Allocation.all(), Allocation::key)
+        .anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch());
   }
 
   /// Copies that a node still has to fetch for a placement group, counted up to a limit.
@@ -160,34 +147,57 @@ public final class RepairFacts {
                     .isEmpty());
   }
 
-  /// How many chunks of these groups no full member but this node holds. Reads every chunk row.
+  /// How many chunks of these groups no full member but this node holds. Where another one vouches
+  /// for a group, only what that one owes can be among them; for all other groups every chunk row
+  /// is read.
   public long lastCopiesOn(int node, List<PlacementGroup> of) {
-    Map<Integer, PlacementGroup> wanted = new HashMap<>();
-    of.forEach(group -> wanted.put(group.id(), group));
-    return groups.stream().mapToLong(state -> lastCopies(state, node, wanted)).sum();
+    return groups.stream().mapToLong(state -> lastCopies(state, node, of)).sum();
   }
 
-  private static long lastCopies(StateReader state, int node, Map<Integer, PlacementGroup> of) {
+  private static long lastCopies(StateReader state, int node, List<PlacementGroup> of) {
     long count = 0;
-    RowRange<Chunk> range = Chunk.all();
-    while (true) {
-      List<Chunk> page = state.scan(range, PAGE);
-      for (Chunk chunk : page) {
-        PlacementGroup group = of.get(chunk.pg());
-        boolean elsewhere =
-            group == null
-                || CodedChunks.recoverable(state, chunk, node)
-                || group.full().stream()
-                    .filter(
-                        member -> member != node && !SweepStep.differs(state, chunk.pg(), member))
-                    .anyMatch(
-                        member -> state.get(Debt.key(member, chunk.pg(), chunk.id())).isEmpty());
-        count += elsewhere ? 0 : 1;
+    Set<Integer> unvouched = new HashSet<>();
+    for (PlacementGroup group : of) {
+      List<Integer> others =
+          group.full().stream()
+              .filter(member -> member != node && !SweepStep.differs(state, group.id(), member))
+              .toList();
+      if (others.isEmpty()) {
+        unvouched.add(group.id());
+      } else {
+        count += lostWith(state, node, owedByAll(state, group.id(), others));
       }
-      if (page.size() < PAGE) {
-        return count;
-      }
-      range = range.after(page.get(page.size() - 1).key());
     }
+    if (unvouched.isEmpty()) {
+      return count;
+    }
+    Stream<Chunk> rest =
+        rows(state, Chunk.all(), Chunk::key).filter(it -> unvouched.contains(it.pg()));
+    return count + lostWith(state, node, rest);
+  }
+
+  private static Stream<Chunk> owedByAll(StateReader state, int pg, List<Integer> nodes) {
+    return rows(state, Debt.of(nodes.getFirst(), pg), Debt::key)
+        .map(Debt::chunk)
+        .filter(
+            id -> nodes.stream().allMatch(node -> state.get(Debt.key(node, pg, id)).isPresent()))
+        .flatMap(id -> state.get(Chunk.key(id)).stream())
+        .filter(chunk -> chunk.pg() == pg);
+  }
+
+  private static long lostWith(StateReader state, int node, Stream<Chunk> onlyThere) {
+    return onlyThere.filter(chunk -> !CodedChunks.recoverable(state, chunk, node)).count();
+  }
+
+  /// All of a range, a page in memory at a time.
+  private static <R extends Row> Stream<R> rows(
+      StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
+    UnaryOperator<List<R>> next =
+        page ->
+            page.size() < PAGE
+                ? List.of()
+                : state.scan(range.after(key.apply(page.getLast())), PAGE);
+    return Stream.iterate(state.scan(range, PAGE), page -> !page.isEmpty(), next)
+        .flatMap(List::stream);
   }
 }

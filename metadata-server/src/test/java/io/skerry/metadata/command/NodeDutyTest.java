@@ -8,20 +8,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.membership.RepairFacts;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Draining and removing nodes, and the sweeps that follow from changed memberships.
@@ -186,6 +192,55 @@ class NodeDutyTest {
       scene.store().commit(101, List.of(new Change.Delete(paid.key())));
     }
     assertEquals(List.of(), facts.stillOwed(owed));
+  }
+
+  /// An operator waits for the count, however many chunks there are.
+  @Test
+  void lastCopiesAreFoundAmongDebtsWhileAnotherMemberVouches() {
+    Chunk chunk = chunk(3);
+    PlacementGroup group = group(chunk.pg());
+    List<Integer> full = group.full();
+    List<Change> rows = new ArrayList<>();
+    for (int i = 1; i <= 10_000; i++) {
+      ChunkId id = new ChunkId(chunk.id().high(), chunk.id().low() + i);
+      rows.add(new Change.Put(new Chunk(id, 1, chunk.pg(), 1, 1, 10, 0, 10)));
+      if (i % 2 == 0) {
+        rows.add(new Change.Put(new Debt(full.get(1), chunk.pg(), id)));
+      }
+      if (i % 5 == 0) {
+        rows.add(new Change.Put(new Debt(full.get(2), chunk.pg(), id)));
+      }
+    }
+    scene.store().commit(100, rows);
+    RepairFacts byDebts = new RepairFacts(List.of(new WithoutWalksOverChunks(scene.store())));
+    assertEquals(1_000, byDebts.lastCopiesOn(full.get(0), List.of(group)));
+
+    differs(group, full.get(1));
+    assertEquals(2_000, byDebts.lastCopiesOn(full.get(0), List.of(group)));
+
+    differs(group, full.get(2));
+    RepairFacts facts = new RepairFacts(List.of(scene.store()));
+    assertEquals(10_001, facts.lastCopiesOn(full.get(0), List.of(group)));
+  }
+
+  private void differs(PlacementGroup group, int node) {
+    scene
+        .store()
+        .commit(101, List.of(new Change.Put(new Divergence(group.id(), node, 0, true, 0, 0))));
+  }
+
+  private record WithoutWalksOverChunks(StateReader state) implements StateReader {
+    @Override
+    public <R extends Row> Optional<R> get(RowKey<R> key) {
+      return state.get(key);
+    }
+
+    @Override
+    public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
+      List<R> rows = state.scan(range, limit);
+      assertTrue(rows.stream().noneMatch(Chunk.class::isInstance));
+      return rows;
+    }
   }
 
   @Test
