@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /// @param site where the client stands; copies at the same site are read first; empty: nowhere
 /// @param rack where it stands at that site; empty: not known
 /// @param callTimeout after which a call that got no answer fails
-/// @param parallelism block ranges fetched at once for each open file; a fast stream has up to four
-///   more
+/// @param parallelism block ranges fetched at once for each open file; a fast stream has three
+///   times as many while memory is plenty, and up to four more
 /// @param memoryBytes for file contents in flight, over all open files; up to a quarter more stays
 ///   in idle buffers
 /// @param metadataCacheBytes of memory, for each namespace in use, for answers about names,

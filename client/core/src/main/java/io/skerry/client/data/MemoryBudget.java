@@ -95,6 +95,11 @@ public final class MemoryBudget {
     return unitsAhead.availablePermits() - units(wanted) >= unitsForFirst && tryTakeAhead(wanted);
   }
 
+  /// Whether streams have left more than half of what they may take.
+  boolean plentyAhead() {
+    return unitsAhead.availablePermits() > 2 * unitsForFirst;
+  }
+
   void giveBackAhead(long taken) {
     giveBack(taken);
     unitsAhead.release(units(taken));

@@ -28,6 +28,10 @@ public final class ReadCursor extends InputStream {
   /// Of one call of a fast stream.
   private static final int JOINT_RANGES_MAX = 4;
 
+  /// So many times as far a fast stream fetches ahead while memory is plenty: disks, line and
+  /// cipher then have a call each to work on (ADR 0120).
+  private static final int FAR_FACTOR = 3;
+
   /// For streams that nobody closes.
   private static final Cleaner CLEANER = Cleaner.create();
 
@@ -127,8 +131,14 @@ public final class ReadCursor extends InputStream {
     }
     inCurrent = 0;
     pace.took(next.fetch().range().length());
-    depth = Math.min(reader.context().parallelism(), depth + 1);
+    depth = Math.min(depthMax(), depth + 1);
     return true;
+  }
+
+  private int depthMax() {
+    DataContext context = reader.context();
+    boolean far = pace.fast() && context.budget().plentyAhead();
+    return context.parallelism() * (far ? FAR_FACTOR : 1);
   }
 
   private long probeEnd(int length) {
@@ -210,7 +220,8 @@ public final class ReadCursor extends InputStream {
     }
   }
 
-  private int waiting() {
+  /// Ranges that are fetched ahead.
+  int waiting() {
     synchronized (ahead) {
       return ahead.size();
     }

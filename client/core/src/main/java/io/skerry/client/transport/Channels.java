@@ -35,8 +35,11 @@ public final class Channels implements AutoCloseable {
 
   private static final int PORT_MAX = 65_535;
 
-  /// A range with its tags fits, or its last bytes would take another round trip.
   private static final int FLOW_WINDOW_BYTES = 2 << 20;
+
+  /// The longest read of a stream fits into half of it, from where on a window is refilled: so it
+  /// takes one round trip, and no word back. What a node may send is bounded by what it was asked.
+  private static final int STORAGE_WINDOW_BYTES = 9 << 20;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
   private static final int KEEP_ALIVE_SECONDS = 20;
@@ -69,12 +72,14 @@ public final class Channels implements AutoCloseable {
 
   /// To any metadata server at this address, host:port.
   public MetadataCaller metadata(String address) {
-    return connected(new Target(address, ServerNames.ofRole(Role.METADATA))).caller();
+    return connected(new Target(address, ServerNames.ofRole(Role.METADATA), FLOW_WINDOW_BYTES))
+        .caller();
   }
 
   /// To exactly this storage node, wherever it is said to be.
   public ManagedChannel storage(String address, String node) {
-    return connected(new Target(address, ServerNames.ofNode(Role.STORAGE, node))).channel();
+    String name = ServerNames.ofNode(Role.STORAGE, node);
+    return connected(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
   }
 
   /// What channels are opened with.
@@ -113,6 +118,7 @@ public final class Channels implements AutoCloseable {
     EventLoop loop = loops.next();
     ManagedChannel channel =
         builder(target.address())
+            .flowControlWindow(target.windowBytes())
             .channelFactory(Sockets::client)
             .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
             .eventLoopGroup(loop)
@@ -195,5 +201,5 @@ public final class Channels implements AutoCloseable {
 
   private record Connected(ManagedChannel channel, MetadataCaller caller) {}
 
-  private record Target(String address, String serverName) {}
+  private record Target(String address, String serverName, int windowBytes) {}
 }

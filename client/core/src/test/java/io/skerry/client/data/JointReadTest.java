@@ -2,6 +2,7 @@ package io.skerry.client.data;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
@@ -15,7 +16,9 @@ import io.skerry.client.played.PlayedStorage.Trick;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +110,33 @@ final class JointReadTest {
       reader.stream().readNBytes(ReadPace.STRETCH_BYTES - RANGE);
     }
     assertEquals(0, longReads());
+  }
+
+  @Test
+  void fastStreamsFetchFarAheadOnlyWhileMemoryIsPlenty() throws Exception {
+    CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
+    try (FileWriter writer = skerry.files().create(PATH, options)) {
+      writer.write(new byte[36 * RANGE]);
+    }
+    try (FileReader reader = skerry.files().open(PATH)) {
+      ReadCursor far = pausedAfter(reader, 20);
+      while (far.waiting() < 12) {
+        far.close(); // the machine was busy
+        far = pausedAfter(reader, 20);
+      }
+      List<ReadCursor> others = new ArrayList<>(List.of(far));
+      while (others.stream().mapToInt(it -> it.waiting() + 1).sum() < 28) {
+        others.add(pausedAfter(reader, 3));
+      }
+      assertTrue(pausedAfter(reader, 20).waiting() < 10);
+      others.forEach(ReadCursor::close);
+    }
+  }
+
+  private static ReadCursor pausedAfter(FileReader reader, int ranges) throws IOException {
+    InputStream stream = reader.stream();
+    stream.readNBytes(ranges * RANGE);
+    return (ReadCursor) stream;
   }
 
   @ParameterizedTest
