@@ -116,7 +116,7 @@ final class BareStreams {
         .sslContext(Sockets.tls(tls.serverContext()))
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
-        .channelFactory(Sockets::server)
+        .channelFactory(() -> Sockets.server(frames -> {}))
         .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
         .directExecutor()
         .addService(

@@ -29,6 +29,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ResourceLeakDetector;
+import java.util.function.Consumer;
 
 /// Connections of our own event loops: by Linux's interface where its library is there, since
 /// Java's wakes each loop twice (ADR 0069). HTTP/2 frames are made of the pieces that TLS delivers
@@ -97,36 +98,50 @@ public final class Sockets {
   /// A connection that is not open yet.
   public static Channel client() {
     Channel connection = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
-    gather(connection);
+    gather(connection, frames -> {});
     return connection;
   }
 
   /// A port that is not bound yet.
-  public static ServerChannel server() {
+  ///
+  /// @param opened told of each connection after its handshake, on its thread
+  public static ServerChannel server(Consumer<Http2ConnectionHandler> opened) {
     ServerChannel port =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    port.pipeline().addFirst(new Accepting());
+    port.pipeline().addFirst(new Accepting(opened));
     return port;
   }
 
-  private static void gather(Channel connection) {
+  private static void gather(Channel connection, Consumer<Http2ConnectionHandler> opened) {
     connection
         .config()
         .setWriteBufferWaterMark(UNWRITTEN)
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2 << 10, FRAME_BYTES / 2));
-    connection.pipeline().addLast(new Gathering());
+    connection.pipeline().addLast(new Gathering(opened));
   }
 
   private static final class Accepting extends ChannelInboundHandlerAdapter {
+    private final Consumer<Http2ConnectionHandler> opened;
+
+    Accepting(Consumer<Http2ConnectionHandler> opened) {
+      this.opened = opened;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-      gather((Channel) accepted);
+      gather((Channel) accepted, opened);
       context.fireChannelRead(accepted);
     }
   }
 
   /// Waits for gRPC's handler, which comes into the pipeline after the handshake.
   private static final class Gathering extends ChannelInboundHandlerAdapter {
+    private final Consumer<Http2ConnectionHandler> opened;
+
+    Gathering(Consumer<Http2ConnectionHandler> opened) {
+      this.opened = opened;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Http2Exception {
       Http2ConnectionHandler frames = context.pipeline().get(Http2ConnectionHandler.class);
@@ -146,6 +161,7 @@ public final class Sockets {
           context.pipeline().addBefore(own.name(), null, new Wrapping(tls));
         }
         widen(frames, own);
+        opened.accept(frames);
       }
       context.fireChannelRead(message);
     }

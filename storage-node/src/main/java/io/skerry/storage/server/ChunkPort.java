@@ -32,6 +32,9 @@ final class ChunkPort implements AutoCloseable {
 
   private static final int HEADER_BYTES_MAX = 16 << 10;
 
+  /// Outside the heap, where Java allows as much as inside.
+  private static final long WIDE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
   private static final int CALLS_PER_CONNECTION_MAX = 128;
   private static final int ARRIVING_MAX = 8 * CALLS_PER_CONNECTION_MAX;
   private static final long HANDSHAKE_SECONDS = 10;
@@ -58,6 +61,8 @@ final class ChunkPort implements AutoCloseable {
       Executor workers)
       throws StartRefusedException {
     StorageConfig.Address listen = config.listen();
+    int window = config.writeWindowMebibytes() << 20;
+    WideWindows wide = new WideWindows(window, WIDE_BYTES_MAX, System::nanoTime);
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             Math.min(LOOPS_MAX, NettyRuntime.availableProcessors()),
@@ -69,7 +74,7 @@ final class ChunkPort implements AutoCloseable {
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
-              .channelFactory(Sockets::server)
+              .channelFactory(() -> Sockets.server(wide::watch))
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
               .executor(workers)
               .intercept(new ArrivalGate(arrivingMax())) // each is called after the next one
@@ -78,7 +83,7 @@ final class ChunkPort implements AutoCloseable {
               .addService(UnreadableRequests.refused(service.bindService()))
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
               .maxInboundMetadataSize(HEADER_BYTES_MAX)
-              .flowControlWindow(config.writeWindowMebibytes() << 20)
+              .flowControlWindow(window)
               .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
               .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param minFreeBytes what stays free on each disk; default 0: the smaller of 10 % and 2 GiB
 /// @param diskTimeoutSeconds after which one of several disks is given up; default 0: a minute
 /// @param bufferedWrites whether large chunks pass through the page cache; default false
-/// @param writeWindowMebibytes that a writer may send ahead, 1 to 16; default 1
+/// @param writeWindowMebibytes that every writer may send ahead, 1 to 16; default 1
 /// @param scrubSeconds in which every chunk is read and verified at least once; default 0: 28 days
 /// @param scrubBytesPerSecond that are read for that from each disk at most; default 0: 64 MiB
 /// @param repairBytesPerSecond of copies that it fetches from others at most; default 0: no limit
