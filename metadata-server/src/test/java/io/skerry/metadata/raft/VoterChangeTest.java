@@ -343,8 +343,11 @@ final class VoterChangeTest {
         .pollInterval(Duration.ofSeconds(1)) // it may not ask for votes right after its start
         .until(
             () -> {
-              if (replica(leader).leading()) {
-                var _ = replica(leader).succession().handOver(addresses.get(2));
+              // After a try that came too early the other founder may lead.
+              for (GroupReplica founder : List.of(replica(0), replica(1))) {
+                if (founder.leading()) {
+                  var _ = founder.succession().handOver(addresses.get(2));
+                }
               }
               return replica(2).leading();
             });
