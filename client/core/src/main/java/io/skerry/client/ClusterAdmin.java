@@ -38,7 +38,8 @@ public final class ClusterAdmin {
   }
 
   /// Has all metadata examined while the cluster goes on: every name must lead somewhere,
-  /// everything must be counted right, and nothing left over. For administrators.
+  /// everything must be counted right, and nothing left over. For administrators. When the leader
+  /// changes it begins anew, twice at most; only findings beyond the first 100,000 are told again.
   ///
   /// @param found told of each finding at once
   /// @return rows that were looked at
@@ -48,7 +49,7 @@ public final class ClusterAdmin {
 
   /// Names the files of which something cannot be read: it lies only on storage nodes that are
   /// down, or no good copy is known. By what the metadata says; nothing is read. For
-  /// administrators.
+  /// administrators. Outlives a leader as {@link #examine} does.
   ///
   /// @param without storage nodes that count as down, too: their names, or `site/SITE`
   /// @param found told at once, for each name of such a file

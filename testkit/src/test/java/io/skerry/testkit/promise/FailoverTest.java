@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.CheckFinding;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.testkit.cluster.LentCluster;
@@ -14,7 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /// Work goes on while a leader and a storage node die, and stops with one clear line without a
@@ -24,6 +28,9 @@ class FailoverTest {
   private static final int FILES = 60;
   private static final int STOPS_MAX = 3;
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
+
+  /// More than the first answer of an examination has findings.
+  private static final int CLONES = 40 * FILES;
 
   @Test
   void writesAndReadsGoOnThroughTheDeathOfALeaderAndOfAStorageNode(LocalCluster cluster)
@@ -42,6 +49,37 @@ class FailoverTest {
         byte[] expected = Contents.of(i, 1000 * i + 1);
         assertArrayEquals(expected, Contents.read(alice.files(), "/demo/f" + i), "f" + i);
       }
+    }
+  }
+
+  @Test
+  void anExaminationOutlivesItsServerAndTellsEachFindingOnce(LocalCluster cluster)
+      throws Exception {
+    MetadataJoins.bringBack(cluster, SERVERS);
+    try (Skerry alice = cluster.connect("alice");
+        Skerry admin = cluster.connect("admin")) {
+      alice.files().makeDirectory("/demo/clone", 0755);
+      for (int i = 0; i < FILES; i++) {
+        Contents.write(alice.files(), "/demo/clone/" + i, Contents.of(i, 20_000));
+      }
+      for (int i = 1; i < CLONES / FILES; i++) {
+        alice.files().cloneTree("/demo/clone", "/demo/clone" + i, false);
+      }
+      List<String> told = new ArrayList<>();
+      Consumer<CheckFinding> found =
+          finding -> {
+            if (told.isEmpty()) {
+              cluster.kill(cluster.awaitLeader(0));
+            }
+            told.add(finding.subject());
+          };
+      admin.cluster().examineContents(List.of("s1", "s2", "s3", "s4"), found);
+
+      told.removeIf(path -> !path.startsWith("/demo/clone"));
+      assertEquals(CLONES, told.size());
+      assertEquals(CLONES, Set.copyOf(told).size());
+    } finally {
+      MetadataJoins.bringBack(cluster, SERVERS);
     }
   }
 

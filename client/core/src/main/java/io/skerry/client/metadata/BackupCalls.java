@@ -32,6 +32,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -42,6 +43,9 @@ import java.util.function.Function;
 public final class BackupCalls {
   /// A leader that dies takes what it knew of the reading with it: then it begins anew.
   private static final int ATTEMPTS = 3;
+
+  /// Findings that are remembered, so that an examination which begins anew does not repeat them.
+  private static final int TOLD_MAX = 100_000;
 
   private final MetadataCalls calls;
   private final SecureRandom random = new SecureRandom();
@@ -140,6 +144,33 @@ public final class BackupCalls {
   }
 
   private <Q> long findings(
+      MethodDescriptor<Q, CheckReply> method,
+      Function<CheckRequest, Q> question,
+      Consumer<CheckFinding> found)
+      throws SkerryException {
+    Set<CheckFinding> told = new HashSet<>();
+    for (int attempt = 1; ; attempt++) {
+      Set<CheckFinding> before = new HashSet<>(told);
+      Consumer<CheckFinding> news =
+          finding -> {
+            if (told.size() < TOLD_MAX) {
+              told.add(finding);
+            }
+            if (!before.contains(finding)) {
+              found.accept(finding);
+            }
+          };
+      try {
+        return examine(method, question, news);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.PLACE_LOST || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private <Q> long examine(
       MethodDescriptor<Q, CheckReply> method,
       Function<CheckRequest, Q> question,
       Consumer<CheckFinding> found)
