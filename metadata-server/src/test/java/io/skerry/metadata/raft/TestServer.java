@@ -42,6 +42,7 @@ final class TestServer {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber))
             .sslContext(tls.serverContext())
             .maxInboundMessageSize(RaftTransport.MESSAGE_BYTES_MAX)
+            .permitKeepAliveTime(1, TimeUnit.SECONDS)
             .addService(ServerInterceptors.intercept(transport.service(), new RoleGate(cluster)))
             .build()
             .start();
