@@ -22,11 +22,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Goes some chunks further for the members of placement groups that come or go: a filling member
-/// gets a debt for each chunk, a surplus one is told to delete each that enough others hold. Sweeps
-/// that are equally far go on together, so that one pass serves them all. Outcome: 1 if there is
-/// more to look at now, otherwise 0.
+/// gets a debt for each chunk, a surplus one is told to delete each that enough others hold. It
+/// goes on where the most urgent sweep is, and takes along those that it meets, so that one pass
+/// serves them all. Outcome: 1 if more should be looked at now, otherwise 0.
 ///
 /// @param busy sweeps whose members have enough to fetch; nothing is added for them now
 public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
@@ -36,10 +37,18 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
 
   private static final int BUSY_PARTS = 8;
 
+  /// The most urgent first.
+  private enum Urgency {
+    COPIES_MISSING,
+    ROOM_TO_FREE,
+    /// Too few members vouch for any copy to go. It still ends if the group has no chunks.
+    HELD_UP
+  }
+
   /// What one sweep is for.
-  private record Job(Sweep sweep, PlacementGroup group, State state) {
+  private record Job(Sweep sweep, PlacementGroup group, State state, Urgency urgency) {
     Job with(Sweep next) {
-      return new Job(next, group, state);
+      return new Job(next, group, state, urgency);
     }
   }
 
@@ -95,7 +104,8 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
     if (jobs.isEmpty()) {
       return Outcome.done(0L);
     }
-    ChunkId behind = jobs.get(0).sweep().behind();
+    ChunkId behind = jobs.getFirst().sweep().behind();
+    jobs.removeIf(job -> job.sweep().behind().compareTo(behind) < 0); // they would skip chunks
     List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(behind)), chunksMax);
     Map<Integer, List<Job>> byGroup = new TreeMap<>();
     jobs.forEach(
@@ -123,11 +133,11 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
         state.put(job.sweep());
       }
     }
-    return Outcome.done(end ? 0L : 1L);
+    return Outcome.done(end || jobs.getFirst().urgency() == Urgency.HELD_UP ? 0L : 1L);
   }
 
-  /// What is still to be swept, the sweep that is least far first; forgets sweeps of members that
-  /// have changed since.
+  /// What is still to be swept, of the most urgent sweeps the least far first; forgets sweeps of
+  /// members that have changed since.
   private List<Job> jobs(Overlay state) {
     List<PlacementGroup> groups = state.scan(PlacementGroup.all(), Integer.MAX_VALUE);
     Set<RowKey<Sweep>> waiting = new TreeSet<>(busy);
@@ -142,7 +152,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
                   .orElseGet(() -> Sweep.begin(group.id(), member.node(), member.since()));
           boolean waits = member.state() == State.FILLING && waiting.contains(sweep.key());
           if (!sweep.done() && !waits) {
-            jobs.add(new Job(sweep, group, member.state()));
+            jobs.add(new Job(sweep, group, member.state(), urgency(state, group, member)));
           }
         }
       }
@@ -154,8 +164,17 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
         state.delete(sweep.key());
       }
     }
-    jobs.sort(Comparator.comparing((Job job) -> job.sweep().behind()));
+    jobs.sort(Comparator.comparing(Job::urgency).thenComparing(job -> job.sweep().behind()));
     return jobs;
+  }
+
+  private static Urgency urgency(StateReader state, PlacementGroup group, Member member) {
+    if (member.state() == State.FILLING) {
+      return Urgency.COPIES_MISSING;
+    }
+    return group.striped() || vouching(state, group).count() >= group.copies()
+        ? Urgency.ROOM_TO_FREE
+        : Urgency.HELD_UP;
   }
 
   private static boolean concerns(Job job, Chunk chunk) {
@@ -201,12 +220,16 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
           .filter(whole -> CodedChunks.whole(state, whole))
           .isPresent();
     }
-    return group.full().stream()
-            .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
+    return vouching(state, group)
             .filter(node -> state.get(Debt.key(node, group.id(), chunk)).isEmpty())
-            .filter(node -> !differs(state, group.id(), node))
             .count()
         >= group.copies();
+  }
+
+  private static Stream<Integer> vouching(StateReader state, PlacementGroup group) {
+    return group.full().stream()
+        .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
+        .filter(node -> !differs(state, group.id(), node));
   }
 
   /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
