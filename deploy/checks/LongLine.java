@@ -7,8 +7,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A long, wide line on loopback: `PORT MILLIS` prints a port of its own, and passes all on to the
-/// given one with that round trip.
+/// A long line on loopback: `PORT MILLIS MEGABITS` prints a port of its own, and passes all on to
+/// the given one with that round trip. Each connection's answers get that rate, unless it is 0.
 final class LongLine {
   private record Piece(byte[] bytes, long dueNanos) {}
 
@@ -23,8 +23,8 @@ final class LongLine {
         Socket caller = port.accept();
         try {
           Socket server = new Socket(here, Integer.parseInt(args[0]));
-          pass(caller, server, oneWay);
-          pass(server, caller, oneWay);
+          pass(caller, server, oneWay, 0);
+          pass(server, caller, oneWay, Long.parseLong(args[2]));
         } catch (IOException e) {
           caller.close();
         }
@@ -32,22 +32,23 @@ final class LongLine {
     }
   }
 
-  private static void pass(Socket from, Socket to, long nanos) throws IOException {
+  private static void pass(Socket from, Socket to, long nanos, long megabits) throws IOException {
     to.setTcpNoDelay(true);
     BlockingQueue<Piece> line = new ArrayBlockingQueue<>(1_024);
     Thread out = Thread.ofPlatform().start(() -> deliver(line, to));
     Thread.ofPlatform()
         .start(
             () -> {
-              take(from, line, nanos);
+              take(from, line, nanos, megabits);
               out.interrupt();
             });
   }
 
-  private static void take(Socket from, BlockingQueue<Piece> line, long nanos) {
+  private static void take(Socket from, BlockingQueue<Piece> line, long nanos, long megabits) {
     byte[] buffer = new byte[128 << 10];
     try {
       for (int n; (n = from.getInputStream().read(buffer)) > 0; ) {
+        TimeUnit.MICROSECONDS.sleep(megabits == 0 ? 0 : 8L * n / megabits);
         line.put(new Piece(Arrays.copyOf(buffer, n), System.nanoTime() + nanos));
       }
     } catch (IOException | InterruptedException e) {

@@ -35,7 +35,7 @@ public final class NodeTasks {
   /// More fetches fit while they have fewer bytes together.
   private static final int SMALL_FETCHES_MAX = 128;
 
-  private static final long SMALL_FETCHES_BYTES = 8 << 20;
+  private static final long SMALL_FETCHES_BYTES = 32 << 20;
 
   /// One of so many answers prefers no placement group: what is at risk may fail again and again.
   private static final int TURNS = 4;

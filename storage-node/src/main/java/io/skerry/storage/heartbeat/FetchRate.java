@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 
 /// Keeps all threads that fetch copies to so many bytes a second together, by pauses between
 /// chunks.
-public final class FetchRate {
+final class FetchRate {
   private final long bytesPerSecond;
 
   /// When what was fetched so far is paid for.
   private long paidNanos = System.nanoTime();
 
   /// @param bytesPerSecond 0: as fast as it goes
-  public FetchRate(long bytesPerSecond) {
+  FetchRate(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
   }
 

@@ -30,13 +30,18 @@ import org.slf4j.LoggerFactory;
 public final class TaskDesk implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskDesk.class);
 
-  private static final int FETCH_THREADS = 2;
+  /// At work, on a node with no more disks than this.
+  private static final int FETCHES = 2;
+
+  /// Each may hold 6 MiB outside the heap, where there is as much room as in it.
+  private static final int FETCHES_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / (30 << 20), FETCHES, 32);
 
   /// Small chunks cost waiting, for the source and for the disk, and share a synced write.
-  private static final int SMALL_FETCH_THREADS = 8;
+  private static final int SMALL_FETCHES = 8;
 
+  private static final int SMALL_FETCHES_MAX = 64;
   private static final int SMALL_BYTES = 128 << 10;
-  private static final int FETCHES_WAITING_MAX = 256;
   private static final int DELETES_WAITING_MAX = 4_096;
 
   /// Deletions that wait for the disk together: enough to share a synced write, and few enough that
@@ -52,15 +57,19 @@ public final class TaskDesk implements AutoCloseable {
   private final TrafficCounters counters;
   private final DamagedCopies damaged;
   private final FetchRate rate;
-  private final ThreadPoolExecutor fetches = pool("fetch", FETCH_THREADS, FETCHES_WAITING_MAX);
-  private final ThreadPoolExecutor smallFetches =
-      pool("fetch-small", SMALL_FETCH_THREADS, FETCHES_WAITING_MAX);
-  private final ThreadPoolExecutor deletes = pool("delete", 1, DELETES_WAITING_MAX);
+  private final FetchLane fetches;
+  private final FetchLane smallFetches =
+      new FetchLane("fetch-small", new FetchWidth(SMALL_FETCHES, SMALL_FETCHES_MAX));
+  private final ThreadPoolExecutor deletes = deleter();
   private final Semaphore atDisk = new Semaphore(DELETES_AT_DISK_MAX);
   private final Set<ChunkId> underWay = ConcurrentHashMap.newKeySet();
 
   /// The last word on fetches that wait: sources die and capabilities end meanwhile.
   private final Map<ChunkId, FetchOrder> waiting = new ConcurrentHashMap<>();
+
+  /// @param bytesPerSecond 0: as fast as it goes
+  /// @param disks of the node
+  public record FetchLimits(long bytesPerSecond, int disks) {}
 
   public TaskDesk(
       ChunkStore store,
@@ -69,8 +78,10 @@ public final class TaskDesk implements AutoCloseable {
       Supplier<Space> space,
       TrafficCounters counters,
       DamagedCopies damaged,
-      FetchRate rate) {
-    this.rate = rate;
+      FetchLimits limits) {
+    this.rate = new FetchRate(limits.bytesPerSecond());
+    this.fetches =
+        new FetchLane("fetch", new FetchWidth(Math.max(FETCHES, limits.disks()), FETCHES_MAX));
     this.store = store;
     this.fetcher = fetcher;
     this.membership = membership;
@@ -79,22 +90,29 @@ public final class TaskDesk implements AutoCloseable {
     this.damaged = damaged;
   }
 
-  private static ThreadPoolExecutor pool(String name, int threads, int waitingMax) {
+  private static ThreadPoolExecutor deleter() {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            threads,
-            threads,
+            1,
+            1,
             10,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(waitingMax),
-            Thread.ofPlatform().name(name + "-", 0).factory());
+            new ArrayBlockingQueue<>(DELETES_WAITING_MAX),
+            Thread.ofPlatform().name("delete-", 0).factory());
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }
 
   /// Deletes a chunk; it is in the results when it is gone.
   void delete(ChunkKey key, TaskResults results) {
-    begin(deletes, key, () -> runDelete(key, results));
+    if (!underWay.add(key.chunk())) {
+      return;
+    }
+    try {
+      deletes.execute(() -> runDelete(key, results));
+    } catch (RejectedExecutionException e) {
+      underWay.remove(key.chunk()); // full or stopping: the instruction comes again
+    }
   }
 
   /// Fetches a chunk; its receipt is in the results when it is here. Nothing can be done for a
@@ -105,27 +123,14 @@ public final class TaskDesk implements AutoCloseable {
       return;
     }
     ChunkId chunk = order.key().chunk();
-    if (waiting.replace(chunk, order) != null || underWay.contains(chunk)) {
+    if (waiting.replace(chunk, order) != null || !underWay.add(chunk)) {
       return;
     }
     waiting.put(chunk, order);
-    Runnable task = () -> runFetch(requireNonNullElse(waiting.remove(chunk), order), results);
-    if (!begin(order.length() <= SMALL_BYTES ? smallFetches : fetches, order.key(), task)) {
+    FetchLane lane = order.length() <= SMALL_BYTES ? smallFetches : fetches;
+    if (!lane.offer(() -> runFetch(requireNonNullElse(waiting.remove(chunk), order), results))) {
       waiting.remove(chunk);
-    }
-  }
-
-  /// @return whether the task will run
-  private boolean begin(ThreadPoolExecutor pool, ChunkKey key, Runnable task) {
-    if (!underWay.add(key.chunk())) {
-      return false;
-    }
-    try {
-      pool.execute(task);
-      return true;
-    } catch (RejectedExecutionException e) {
-      underWay.remove(key.chunk()); // full or stopping: the instruction comes again
-      return false;
+      underWay.remove(chunk);
     }
   }
 
@@ -156,14 +161,17 @@ public final class TaskDesk implements AutoCloseable {
     underWay.remove(key.chunk());
   }
 
-  private void runFetch(FetchOrder order, TaskResults results) {
+  private long runFetch(FetchOrder order, TaskResults results) {
+    long lineNanos = 0;
     long bytes = 0;
     try {
       boolean here = fetcher.occupied(order);
       if (!here && !space.get().accepting()) {
-        return; // heartbeats tell of a full disk; what is here is confirmed or replaced on it, too
+        return 0; // heartbeats tell of a full disk; what is here is still confirmed or replaced
       }
-      ChunkRecord chunk = fetcher.fetch(order);
+      ChunkFetcher.Fetched fetched = fetcher.fetch(order);
+      ChunkRecord chunk = fetched.chunk();
+      lineNanos = fetched.lineNanos();
       bytes = here && !order.replace() ? 0 : order.length();
       damaged.gone(order.key());
       membership
@@ -179,6 +187,7 @@ public final class TaskDesk implements AutoCloseable {
       underWay.remove(order.key().chunk());
     }
     rate.pay(bytes);
+    return lineNanos;
   }
 
   private static void failed(ChunkKey key, TaskResults results, String task, Throwable failure) {
@@ -204,14 +213,19 @@ public final class TaskDesk implements AutoCloseable {
     return underWay.size();
   }
 
+  /// Fetches that run.
+  public int fetching() {
+    return fetches.running() + smallFetches.running();
+  }
+
   @Override
   public void close() {
-    fetches.shutdownNow();
-    smallFetches.shutdownNow();
+    fetches.stop();
+    smallFetches.stop();
     deletes.shutdownNow();
     try {
-      boolean ended = fetches.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-      ended &= smallFetches.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      boolean ended = fetches.awaitEnd(STOP_SECONDS);
+      ended &= smallFetches.awaitEnd(STOP_SECONDS);
       ended &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       if (!ended) {
         log.warn("tasks-left-running");

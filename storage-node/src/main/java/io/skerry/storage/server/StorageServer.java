@@ -8,12 +8,12 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.DiskReport;
-import io.skerry.storage.heartbeat.FetchRate;
 import io.skerry.storage.heartbeat.GroupLoops;
 import io.skerry.storage.heartbeat.MembershipLoop;
 import io.skerry.storage.heartbeat.NodeProfile;
 import io.skerry.storage.heartbeat.ServersLog;
 import io.skerry.storage.heartbeat.TaskDesk;
+import io.skerry.storage.heartbeat.TaskDesk.FetchLimits;
 import io.skerry.storage.rpc.ChunkCalls;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.Onward;
@@ -129,8 +129,9 @@ public final class StorageServer implements AutoCloseable {
   }
 
   private TaskDesk desk(ChunkFetcher fetcher) {
-    FetchRate rate = new FetchRate(config.repairBytesPerSecond());
-    return new TaskDesk(disks.store(), fetcher, membership, disks::space, counters, damaged, rate);
+    var limits = new FetchLimits(config.repairBytesPerSecond(), disks.directories().size());
+    return new TaskDesk(
+        disks.store(), fetcher, membership, disks::space, counters, damaged, limits);
   }
 
   private MembershipLoop membership(MutualTls tls, PeerChannels leaders, KeptServers metadata) {
@@ -316,8 +317,8 @@ public final class StorageServer implements AutoCloseable {
         "Writes that wait for the disk",
         () -> disks.sum(RocksChunkStore::waitingCommits));
     metrics.gauge("skerry.storage.tasks.queued", "Instructions to do", desk::queued);
+    metrics.gauge("skerry.storage.fetches.running", "Copies being fetched", desk::fetching);
     metrics.gauge("skerry.storage.tasks.unreported", "Results to report", groups::unreported);
-
     metrics.counter(
         "skerry.storage.scrub.read",
         "Sealed bytes read to verify them",

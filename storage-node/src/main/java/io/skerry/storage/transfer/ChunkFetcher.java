@@ -22,21 +22,31 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Carries out one order to fetch a chunk: asks one source after the other until one delivers what
-/// the order describes. Blocks; runs on the node's few fetch threads.
+/// the order describes. Blocks.
 public final class ChunkFetcher {
   private static final Logger log = LoggerFactory.getLogger(ChunkFetcher.class);
+
+  /// Each holds a fragment in memory, and a stream from each of its sources.
+  private static final int REBUILDS_MAX = 2;
+
   private final ChunkStore store;
   private final PeerChannels channels;
   private final TrafficCounters counters;
   private final DamagedCopies damaged;
   private final StallWatch stalls;
   private final FragmentMaker maker;
+  private final SourceDistances distances = new SourceDistances();
+  private final Semaphore rebuilds = new Semaphore(REBUILDS_MAX, true);
+
+  /// @param lineNanos how much of the time that it took was the distance of its source
+  public record Fetched(ChunkRecord chunk, long lineNanos) {}
 
   /// @param stalls cuts sources that are silent, so that the next one is asked
   public ChunkFetcher(
@@ -56,11 +66,11 @@ public final class ChunkFetcher {
   /// The chunk, durable on this node.
   ///
   /// @throws ChunkRefusedException if no source delivers it
-  public ChunkRecord fetch(FetchOrder given) {
+  public Fetched fetch(FetchOrder given) {
     FetchOrder order = holdsOther(given) ? given.replacing() : given;
     Optional<ChunkRecord> good = order.replace() ? undamaged(order) : present(order);
     if (good.isPresent()) {
-      return good.get();
+      return new Fetched(good.get(), 0);
     }
     List<String> reasons = new ArrayList<>();
     for (FetchOrder.Source source : order.sources()) {
@@ -70,14 +80,14 @@ public final class ChunkFetcher {
         }
         ChunkRecord chunk = from(source, order, frames -> store(order, frames));
         counters.chunksFetched().increment();
-        return chunk;
+        return new Fetched(chunk, distances.lineNanos(source.name(), order.length()));
       } catch (StatusRuntimeException | ChunkRefusedException | IllegalArgumentException e) {
         reasons.add(source.name() + ": " + e.getMessage());
       }
     }
     if (order.rebuild().isPresent()) {
       try {
-        return made(order, maker.make(order, order.rebuild().get()));
+        return new Fetched(rebuilt(order, order.rebuild().get()), 0);
       } catch (ChunkRefusedException e) {
         reasons.add(e.getMessage());
       }
@@ -139,6 +149,20 @@ public final class ChunkFetcher {
     }
   }
 
+  private ChunkRecord rebuilt(FetchOrder order, FetchOrder.Rebuild from) {
+    try {
+      rebuilds.acquire(); // those before it have deadlines
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e);
+    }
+    try {
+      return made(order, maker.make(order, from));
+    } finally {
+      rebuilds.release();
+    }
+  }
+
   /// Stores a fragment that was made of others. Another copy here goes first: a good one is in
   /// memory.
   private ChunkRecord made(FetchOrder order, FragmentMaker.Made fragment) {
@@ -192,7 +216,11 @@ public final class ChunkFetcher {
       FetchOrder.Source source,
       FetchOrder order,
       Function<Iterator<BulkMessage<ReadFrame>>, T> use) {
+    long asked = System.nanoTime();
     try (SourceFrames frames = SourceFrames.open(order, source, channels, stalls)) {
+      if (frames.hasNext()) {
+        distances.answered(source.name(), System.nanoTime() - asked);
+      }
       return use.apply(frames);
     }
   }

@@ -21,8 +21,8 @@ public final class PeerChannels implements AutoCloseable {
   private static final int CHANNELS_MAX = 64;
   private static final int MESSAGE_BYTES_MAX = 4 << 20;
 
-  /// For long lines; few chunks are fetched at a time.
-  private static final int WINDOW_BYTES = 4 << 20;
+  /// For long lines. Each fetch may hold so much.
+  static final int WINDOW_BYTES = 4 << 20;
 
   private static final long IDLE_SECONDS = 60;
   private static final long KEEP_ALIVE_SECONDS = 30;

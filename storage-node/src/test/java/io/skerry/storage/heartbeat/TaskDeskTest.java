@@ -44,7 +44,7 @@ final class TaskDeskTest {
                 () -> new Space(1, 0),
                 counters,
                 damaged,
-                new FetchRate(0))) {
+                new TaskDesk.FetchLimits(0, 1))) {
       TaskResults results = new TaskResults();
       ChunkKey key = new ChunkKey(1, ChunkId.of(1, 1, 1));
       desk.fetch(new FetchOrder(key, 1, 9, 0, false, List.of()), results);
