@@ -7,8 +7,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A long line on loopback: `PORT MILLIS MEGABITS` prints a port of its own, and passes all on to
-/// the given one with that round trip. Each connection's answers get that rate, unless it is 0.
+/// A long line on loopback: `OWN_PORT HOST:PORT MILLIS MEGABITS` prints its own port (0: a free
+/// one) and passes all on with that round trip. Each connection's answers get that rate, unless it
+/// is 0.
 final class LongLine {
   private record Piece(byte[] bytes, long dueNanos) {}
 
@@ -16,15 +17,16 @@ final class LongLine {
 
   public static void main(String[] args) throws IOException {
     InetAddress here = InetAddress.getLoopbackAddress();
-    long oneWay = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(args[1])) / 2;
-    try (ServerSocket port = new ServerSocket(0, 0, here)) {
+    String[] target = args[1].split(":", 2);
+    long oneWay = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(args[2])) / 2;
+    try (ServerSocket port = new ServerSocket(Integer.parseInt(args[0]), 0, here)) {
       System.out.println(port.getLocalPort());
       while (true) {
         Socket caller = port.accept();
         try {
-          Socket server = new Socket(here, Integer.parseInt(args[0]));
+          Socket server = new Socket(target[0], Integer.parseInt(target[1]));
           pass(caller, server, oneWay, 0);
-          pass(server, caller, oneWay, Long.parseLong(args[2]));
+          pass(server, caller, oneWay, Long.parseLong(args[3]));
         } catch (IOException e) {
           caller.close();
         }

@@ -19,6 +19,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -133,6 +134,16 @@ public final class FileSystem {
       return new TopDirectory(names, admin).list();
     }
     return new DirectoryListing(names.list(directory, ""), after -> names.list(directory, after));
+  }
+
+  /// The same for who goes on into each directory as it comes: those are listed ahead, several at a
+  /// time and within a bound of memory. Nothing has to be closed.
+  ///
+  /// @param levels that are fetched unasked; 1: this directory's entries alone
+  /// @param located whether entries say where their contents are
+  public Iterator<TreeEntry> walk(String path, int levels, boolean located) throws SkerryException {
+    TreeWalk.Pages pages = new TopDirectory(names, admin).pages(located);
+    return new TreeWalk(pages, levels, TreeWalk.THREADS).begin(path);
   }
 
   /// The entries of a directory that the caller may read but perhaps not search: their names,

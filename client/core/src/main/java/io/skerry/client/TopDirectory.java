@@ -14,6 +14,17 @@ record TopDirectory(NamespaceCalls names, AdminCalls admin) {
     return names.top(admin.policies().namespaces().size());
   }
 
+  /// Pages of this directory and of all below.
+  TreeWalk.Pages pages(boolean located) {
+    return (path, after) -> {
+      RemotePath directory = RemotePath.parse(path);
+      if (directory.isTop()) {
+        return new Page(list().toList(), false, "");
+      }
+      return located ? names.located(directory, after) : names.list(directory, after);
+    };
+  }
+
   /// The namespaces that the caller may enter.
   DirectoryListing list() throws SkerryException {
     List<FileStatus> roots = new ArrayList<>();

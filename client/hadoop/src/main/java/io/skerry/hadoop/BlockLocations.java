@@ -25,14 +25,13 @@ final class BlockLocations {
   /// one that has gone meanwhile.
   BlockLocation[] of(String path, long start, long length) throws IOException {
     try (FileReader reader = Failures.finding(() -> files.open(path))) {
-      List<ContentLocation> pieces = Failures.finding(() -> reader.locations(start, length));
-      return blocks(pieces).toArray(new BlockLocation[0]);
+      return of(Failures.finding(() -> reader.locations(start, length)));
     } catch (AccessControlException | FileNotFoundException e) {
       return new BlockLocation[0];
     }
   }
 
-  private static List<BlockLocation> blocks(List<ContentLocation> pieces) {
+  static BlockLocation[] of(List<ContentLocation> pieces) {
     List<BlockLocation> blocks = new ArrayList<>();
     Optional<ContentLocation> open = Optional.empty();
     for (ContentLocation piece : pieces) {
@@ -51,7 +50,7 @@ final class BlockLocations {
       }
     }
     open.map(BlockLocations::block).ifPresent(blocks::add);
-    return blocks;
+    return blocks.toArray(new BlockLocation[0]);
   }
 
   private static BlockLocation block(ContentLocation piece) {

@@ -1,6 +1,5 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.FileStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
@@ -9,19 +8,20 @@ import org.apache.hadoop.fs.RemoteIterator;
 
 /// The entries of a directory, page by page.
 ///
+/// @param <E> an entry as the library has it
 /// @param <T> what each entry is shown as
-final class Listing<T> implements RemoteIterator<T> {
-  private final Iterator<FileStatus> entries;
-  private final Showing<T> showing;
+final class Listing<E, T> implements RemoteIterator<T> {
+  private final Iterator<E> entries;
+  private final Showing<E, T> showing;
 
-  Listing(Iterator<FileStatus> entries, Showing<T> showing) {
+  Listing(Iterator<E> entries, Showing<E, T> showing) {
     this.entries = entries;
     this.showing = showing;
   }
 
   /// Makes what is shown of an entry.
-  interface Showing<T> {
-    T show(FileStatus entry) throws IOException;
+  interface Showing<E, T> {
+    T show(E entry) throws IOException;
   }
 
   @Override

@@ -223,16 +223,17 @@ public final class SkerryFileSystem extends ClusterFileSystem {
   protected RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path, PathFilter filter)
       throws IOException {
     String directory = reads(Operations.LIST_LOCATED_STATUS, path);
-    RemoteIterator<FileStatus> accepted =
-        RemoteIterators.filteringRemoteIterator(
-            new Listing<>(cluster().names().list(directory), cluster().statuses()::of),
-            status -> filter.accept(status.getPath()));
-    return RemoteIterators.mappingRemoteIterator(accepted, this::withLocations);
+    return RemoteIterators.filteringRemoteIterator(
+        new LocatedListing(cluster(), directory, /* tree= */ false),
+        status -> filter.accept(status.getPath()));
   }
 
-  private LocatedFileStatus withLocations(FileStatus status) throws IOException {
-    BlockLocation[] places = getFileBlockLocations(status, 0, status.getLen());
-    return new SkerryLocatedFileStatus((SkerryFileStatus) status, places);
+  @Override
+  public RemoteIterator<LocatedFileStatus> listFiles(Path path, boolean recursive)
+      throws IOException {
+    String directory = reads(Operations.LIST_LOCATED_STATUS, path);
+    return RemoteIterators.filteringRemoteIterator(
+        new LocatedListing(cluster(), directory, recursive), FileStatus::isFile);
   }
 
   @Override

@@ -170,7 +170,7 @@ public record OpenForRead(
 
   /// Copies beside fragments are for backups, and go without a word to readers: they are read only
   /// while a fragment is missing, which keeps them.
-  private static Chunk toRead(StateReader state, ChunkId id) {
+  static Chunk toRead(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
     return !chunk.placeless() && CodedChunks.betterThanCopies(state, chunk)
         ? chunk.withFragments(chunk.coded().orElseThrow(), /* copies= */ false)

@@ -164,6 +164,14 @@ final class NameReads {
     int limit = asked <= 0 ? ENTRIES_DEFAULT : Math.min(asked, ListDirectory.LIMIT_MAX);
     boolean namesOnly = request.getNamesOnly();
     ListDirectory query = new ListDirectory(ask.caller(), ask.target(), after, limit, namesOnly);
+    if (request.getLocated()) {
+      if (namesOnly || staleness.isPresent()) {
+        throw Translation.invalid("locations are listed as they are now, and with attributes");
+      }
+      MayWait.here();
+      return calls.read(
+          ask.place().replica(), view -> new LocatedPage(view, access.rows()).answer(query));
+    }
     return reads.read(
         DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
         (rows, index) -> pages.answer(query, rows, index, access.rows()),

@@ -197,7 +197,7 @@ final class Replies {
   }
 
   /// Where a chunk is read: at the members that surely have it, or, if none of these is up, at all.
-  private static List<Integer> readers(Chunk chunk, PlacementGroup group, RootRows rows) {
+  static List<Integer> readers(Chunk chunk, PlacementGroup group, RootRows rows) {
     List<Integer> likely = group.having(chunk.epoch());
     boolean up = likely.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
     return up ? likely : group.nodes();

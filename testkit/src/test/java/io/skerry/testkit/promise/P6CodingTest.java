@@ -9,6 +9,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
+import io.skerry.client.TreeEntry;
 import io.skerry.proto.types.Coding;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,6 +75,7 @@ class P6CodingTest {
         awaitChunks(cluster, 3 * 6 + 3);
         readsOnWhenItsVersionGoes(alice, reader);
       }
+      aListingNamesThePlacesThatReadersFind(alice);
 
       cluster.kill("s1");
       assertReadable(alice);
@@ -104,6 +107,21 @@ class P6CodingTest {
       at += reader.read(at, all, at, all.length - at);
     }
     assertArrayEquals(before, all);
+  }
+
+  /// Also where holes begin and end within fragments.
+  private static void aListingNamesThePlacesThatReadersFind(Skerry alice) throws IOException {
+    alice.files().cloneFile("/demo/large", "/demo/holes", 0644);
+    alice.files().punchHole("/demo/holes", 4_000_000, 300_000);
+    alice.files().truncate("/demo/holes", 2L * LARGE);
+    Iterator<TreeEntry> entries = alice.files().walk("/demo", 1, /* located= */ true);
+    do {
+      TreeEntry entry = entries.next();
+      try (FileReader reader = alice.files().open(entry.status().path())) {
+        assertEquals(reader.locations(0, Long.MAX_VALUE), entry.locations().orElseThrow());
+      }
+    } while (entries.hasNext());
+    alice.files().delete("/demo/holes");
   }
 
   private void append(Skerry alice, String file) throws IOException {

@@ -8,9 +8,11 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
+import io.skerry.client.TreeEntry;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -82,19 +84,21 @@ public final class DiskUsageCommand implements Callable<Integer> {
       return;
     }
     FileStatus start = files.stat(path.path());
-    Usage usage = usage(files, start, 0);
+    Usage usage =
+        start.isDirectory()
+            ? usage(start, files.walk(start.path(), Integer.MAX_VALUE, /* located= */ false))
+            : new Usage(start.size(), 1);
     if (!start.isDirectory() || summary) {
       print(start.path(), usage);
     }
   }
 
-  private Usage usage(FileSystem files, FileStatus at, int depth) throws IOException {
-    if (!at.isDirectory()) {
-      return new Usage(at.size(), 1);
-    }
+  private Usage usage(FileStatus at, Iterator<TreeEntry> entries) throws IOException {
     Usage sum = new Usage(0, 0);
-    for (FileStatus entry : files.list(at.path())) {
-      sum = sum.plus(usage(files, entry, depth + 1));
+    while (entries.hasNext()) {
+      TreeEntry entry = entries.next();
+      FileStatus its = entry.status();
+      sum = sum.plus(its.isDirectory() ? usage(its, entry.entries()) : new Usage(its.size(), 1));
     }
     if (!summary) {
       print(at.path(), sum);

@@ -82,7 +82,7 @@ public final class FindCommand implements Callable<Integer> {
       Predicate<FileStatus> wanted,
       List<Map<String, Object>> found)
       throws IOException {
-    Tree.walk(
+    Tree.read(
         files,
         files.stat(path.path()),
         depthMax,

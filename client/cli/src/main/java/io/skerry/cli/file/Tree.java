@@ -2,7 +2,9 @@ package io.skerry.cli.file;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.TreeEntry;
 import java.io.IOException;
+import java.util.Iterator;
 
 /// Visits a tree in the cluster, directories before what they hold.
 final class Tree {
@@ -13,21 +15,37 @@ final class Tree {
 
   private Tree() {}
 
-  /// Visits the start and everything below it; symbolic links are not followed.
+  /// Visits the start and everything below it; symbolic links are not followed. A directory is
+  /// listed after its visit.
   ///
   /// @param depthMax levels below the start
   static void walk(FileSystem files, FileStatus start, int depthMax, Visitor visitor)
       throws IOException {
-    walk(files, start, 0, depthMax, visitor);
+    begin(files, start, depthMax, 1, visitor);
   }
 
-  private static void walk(
-      FileSystem files, FileStatus at, int depth, int depthMax, Visitor visitor)
+  /// The same for visitors that change nothing: directories are listed ahead of them.
+  static void read(FileSystem files, FileStatus start, int depthMax, Visitor visitor)
       throws IOException {
-    visitor.visit(at, depth);
-    if (at.isDirectory() && depth < depthMax) {
-      for (FileStatus entry : files.list(at.path())) {
-        walk(files, entry, depth + 1, depthMax, visitor);
+    begin(files, start, depthMax, depthMax, visitor);
+  }
+
+  private static void begin(
+      FileSystem files, FileStatus start, int depthMax, int levelsAhead, Visitor visitor)
+      throws IOException {
+    visitor.visit(start, 0);
+    if (start.isDirectory() && depthMax > 0) {
+      visit(files.walk(start.path(), levelsAhead, /* located= */ false), 1, depthMax, visitor);
+    }
+  }
+
+  private static void visit(Iterator<TreeEntry> entries, int depth, int depthMax, Visitor visitor)
+      throws IOException {
+    while (entries.hasNext()) {
+      TreeEntry entry = entries.next();
+      visitor.visit(entry.status(), depth);
+      if (entry.status().isDirectory() && depth < depthMax) {
+        visit(entry.entries(), depth + 1, depthMax, visitor);
       }
     }
   }

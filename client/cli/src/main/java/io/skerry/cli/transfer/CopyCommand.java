@@ -64,7 +64,7 @@ public final class CopyCommand implements Callable<Integer> {
       RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
       for (RemotePath source : sources) {
         RemotePath destination = into ? target.child(source.name()) : target;
-        job.other(() -> copy(copy, files, source, destination));
+        job.source(() -> copy(copy, files, source, destination));
       }
       int exitCode = job.finish();
       if (options.json() || options.statistics() || shell.terminal().interactive()) {

@@ -23,6 +23,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Job {
   private static final int PROBLEMS_KEPT = 1000;
 
+  /// Each holds a page of a listing, or an open folder, for every level.
+  private static final int DESCENTS_MAX = 8;
+
   /// Something that may fail.
   interface Step {
     void run() throws IOException;
@@ -32,6 +35,7 @@ final class Job {
   private final TransferOptions options;
   private final String verb;
   private final Workers workers;
+  private final Descents descents;
   private final Progress progress;
   private final long start = System.nanoTime();
   private final AtomicLong files = new AtomicLong();
@@ -49,6 +53,7 @@ final class Job {
     this.options = options;
     this.verb = verb;
     this.workers = new Workers(options.parallel());
+    this.descents = new Descents(Math.min(options.parallel() - 1, DESCENTS_MAX));
     this.progress = Progress.of(shell.terminal(), verb, !options.quiet() && !options.json());
   }
 
@@ -113,18 +118,34 @@ final class Job {
     };
   }
 
+  /// Goes through one of the command's sources to its end: the next one may have the same target.
+  void source(Step step) {
+    other(step);
+    try {
+      descents.drain();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      stopped = true;
+    }
+  }
+
+  /// Copies a directory, perhaps beside the caller. Only within {@link #source}.
+  void descend(Step step) {
+    descents.run(() -> other(step));
+  }
+
   /// Does something here and now that is not counted.
   void other(Step step) {
     attempt(step, new AtomicLong());
   }
 
   /// Does something after all files are there, in any order and on the workers.
-  void afterFiles(Step step) {
+  synchronized void afterFiles(Step step) {
     afterFiles.add(step);
   }
 
   /// Does something after everything else, the last one handed in first.
-  void atEnd(Step step) {
+  synchronized void atEnd(Step step) {
     atEnd.push(step);
   }
 
@@ -145,7 +166,8 @@ final class Job {
       problem(Reason.line(e));
       stopped |= e instanceof SkerryException remote && hopeless(remote);
       return false;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | VirtualMachineError e) {
+      // Whatever ended a thread unnoticed would leave files out of a run that seems complete.
       problem(Reason.line(e));
       return false;
     }

@@ -59,7 +59,7 @@ public final class PutCommand implements Callable<Integer> {
       Job job = new Job(shell, options, "stored");
       Upload upload = new Upload(job, files);
       for (String source : sources) {
-        job.other(() -> put(upload, source, target, into));
+        job.source(() -> put(upload, source, target, into));
       }
       int exitCode = job.finish();
       job.summary(skerry.statistics());

@@ -46,7 +46,7 @@ final class RemoteCopy {
       case REGULAR ->
           job.file(Job.named(source.path(), target), source.size(), () -> file(source, target));
       case SYMBOLIC_LINK -> job.link(Job.named(source.path(), target), () -> link(source, target));
-      case DIRECTORY -> job.other(() -> directory(source, target));
+      case DIRECTORY -> job.descend(() -> directory(source, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           job.link(Job.named(source.path(), target), () -> special(source, target));
     }

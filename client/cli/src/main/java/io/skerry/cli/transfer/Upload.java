@@ -37,7 +37,7 @@ final class Upload {
     switch (entry.kind()) {
       case REGULAR -> job.file(Job.named(source, target), entry.size(), () -> file(entry, target));
       case LINK -> job.link(Job.named(source, target), () -> link(entry, target));
-      case DIRECTORY -> directory(entry, target);
+      case DIRECTORY -> job.descend(() -> directory(entry, target));
       default -> job.problem(source + ": a " + entry.kind().words() + " cannot be stored");
     }
   }

@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import io.skerry.client.ContentLocation;
 import io.skerry.client.FileStatus;
 import io.skerry.client.KeptStatus;
 import io.skerry.client.Links;
@@ -32,12 +33,15 @@ import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Everything about names and attributes; the content of files is the business of `client.data`.
 public final class NamespaceCalls {
   /// Entries of a page; some 100 bytes each.
   private static final int PAGE = 4_000;
+
+  private static final int LOCATED_PAGE = 1_000;
 
   private final MetadataCalls calls;
 
@@ -48,7 +52,16 @@ public final class NamespaceCalls {
   /// One page of a directory.
   ///
   /// @param last name to continue after
-  public record Page(List<FileStatus> entries, boolean more, String last) {}
+  /// @param locations of contents, by name, as far as they were asked for and told
+  public record Page(
+      List<FileStatus> entries,
+      boolean more,
+      String last,
+      Map<String, List<ContentLocation>> locations) {
+    public Page(List<FileStatus> entries, boolean more, String last) {
+      this(entries, more, last, Map.of());
+    }
+  }
 
   public FileStatus stat(RemotePath path) throws SkerryException {
     return stat(path, Links.KEEP);
@@ -95,17 +108,22 @@ public final class NamespaceCalls {
     return list(directory, after, /* namesOnly= */ true);
   }
 
+  /// A page that says where contents are, too; never from memory.
+  public Page located(RemotePath directory, String after) throws SkerryException {
+    ListRequest request = listing(directory, after).setLimit(LOCATED_PAGE).setLocated(true).build();
+    return page(directory, after, calls.query(directory, Cacheable.LIST.method(), request));
+  }
+
   private Page list(RemotePath directory, String after, boolean namesOnly) throws SkerryException {
-    ListReply reply =
-        calls.query(
-            directory,
-            Cacheable.LIST,
-            ListRequest.newBuilder()
-                .setDirectory(directory.reference(Links.FOLLOW))
-                .setAfter(after)
-                .setLimit(PAGE)
-                .setNamesOnly(namesOnly)
-                .build());
+    ListRequest request = listing(directory, after).setLimit(PAGE).setNamesOnly(namesOnly).build();
+    return page(directory, after, calls.query(directory, Cacheable.LIST, request));
+  }
+
+  private static ListRequest.Builder listing(RemotePath directory, String after) {
+    return ListRequest.newBuilder().setDirectory(directory.reference(Links.FOLLOW)).setAfter(after);
+  }
+
+  private static Page page(RemotePath directory, String after, ListReply reply) {
     List<FileStatus> entries = new ArrayList<>(reply.getEntriesCount());
     String prefix = directory + "/";
     String last = after;
@@ -113,7 +131,8 @@ public final class NamespaceCalls {
       last = entry.getName();
       entries.add(StatusTranslation.status(prefix.concat(last), last, entry.getAttributes()));
     }
-    return new Page(entries, reply.getMore() && !entries.isEmpty(), last);
+    return new Page(
+        entries, reply.getMore() && !entries.isEmpty(), last, ListedLocations.of(reply));
   }
 
   public FileStatus makeDirectory(RemotePath path, int mode, int umask) throws SkerryException {

@@ -1,0 +1,98 @@
+package io.skerry.metadata.query;
+
+import io.skerry.metadata.command.CodedChunks;
+import io.skerry.metadata.command.Permissions;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.SealedLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// A page of a directory, and in which chunks the contents of its files lie (ADR 0122).
+///
+/// @param extentsMax the page ends with the file that makes so many; of a file with more nothing is
+///   said
+public record LocateEntries(ListDirectory listing, int extentsMax) {
+  /// The next bytes of a file.
+  ///
+  /// @param chunk or fragment; empty for a hole
+  public record Run(long length, Optional<Chunk> chunk) {}
+
+  /// @param contents for each entry, from its first byte to its last; no runs if the caller may not
+  ///   read it
+  public record Located(ListDirectory.Page page, List<Optional<List<Run>>> contents) {}
+
+  public Located answer(StateReader state) throws RejectedException {
+    Inode directory = listing.directory(state);
+    ListDirectory.Page page = listing.page(state, directory);
+    int blockBytes =
+        state.get(Namespace.key(directory.namespace())).orElseThrow().policy().blockBytes();
+    List<Optional<List<Run>>> contents = new ArrayList<>();
+    int read = 0;
+    while (contents.size() < page.entries().size() && read < extentsMax) {
+      Inode file = page.entries().get(contents.size()).inode();
+      if (file.type() != FileType.REGULAR
+          || file.size() == 0
+          || !Permissions.allow(state, listing.caller(), file, Permissions.READ)) {
+        contents.add(Optional.of(List.of()));
+        continue;
+      }
+      List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), extentsMax + 1);
+      read += extents.size();
+      contents.add(
+          extents.size() > extentsMax
+              ? Optional.empty()
+              : Optional.of(runs(state, extents, file.size(), blockBytes)));
+    }
+    boolean more = page.more() || contents.size() < page.entries().size();
+    return new Located(
+        new ListDirectory.Page(page.entries().subList(0, contents.size()), more), contents);
+  }
+
+  private static List<Run> runs(
+      StateReader state, List<Extent> extents, long size, int blockBytes) {
+    List<Run> runs = new ArrayList<>();
+    long at = 0;
+    for (Extent extent : extents) {
+      long begin = Math.min(extent.offset(), size);
+      add(runs, begin - at, Optional.empty());
+      at = Math.min(extent.end(), size);
+      Chunk chunk = OpenForRead.toRead(state, extent.chunk());
+      if (chunk.placeless() && chunk.coded().isPresent()) {
+        runs.addAll(inFragments(state, chunk, extent.chunkOffset(), at - begin, blockBytes));
+      } else {
+        add(runs, at - begin, Optional.of(chunk));
+      }
+    }
+    add(runs, size - at, Optional.empty());
+    return runs;
+  }
+
+  private static List<Run> inFragments(
+      StateReader state, Chunk chunk, long from, long length, int blockBytes) {
+    Chunk.Coded coded = chunk.coded().orElseThrow();
+    int blocks = SealedLayout.blocks(chunk.length(), blockBytes);
+    List<Run> runs = new ArrayList<>();
+    for (Chunk fragment : CodedChunks.fragments(state, chunk)) {
+      int number = coded.number(fragment.id());
+      if (number < coded.coding().data()) {
+        long begin = (long) coded.coding().firstBlock(blocks, number) * blockBytes;
+        long end = (long) coded.coding().firstBlock(blocks, number + 1) * blockBytes;
+        add(runs, Math.min(end, from + length) - Math.max(begin, from), Optional.of(fragment));
+      }
+    }
+    return runs;
+  }
+
+  private static void add(List<Run> runs, long length, Optional<Chunk> chunk) {
+    if (length > 0) {
+      runs.add(new Run(length, chunk));
+    }
+  }
+}
