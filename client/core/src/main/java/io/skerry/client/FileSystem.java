@@ -34,7 +34,6 @@ public final class FileSystem {
   private final DataContext data;
   private final FileAttributes attributes;
   private final FileLocks locks;
-  private final Trash trash;
   private final CloneCalls clones;
 
   FileSystem(MetadataCalls calls, AdminCalls admin, DataContext data) {
@@ -44,7 +43,6 @@ public final class FileSystem {
     names = new NamespaceCalls(calls);
     attributes = new FileAttributes(new AttributeCalls(calls));
     locks = new FileLocks(calls.locks());
-    trash = new Trash(new TrashCalls(calls));
     clones = new CloneCalls(calls);
   }
 
@@ -244,7 +242,7 @@ public final class FileSystem {
 
   /// What was removed and can be brought back.
   public Trash trash() {
-    return trash;
+    return new Trash(new TrashCalls(calls));
   }
 
   /// Gives a file one more name in its namespace. A symbolic link is linked itself.
@@ -370,6 +368,11 @@ public final class FileSystem {
   public SpaceStatus space(String namespace) throws SkerryException {
     String path = namespace.startsWith("/") ? namespace : "/" + namespace;
     return names.space(settable(path));
+  }
+
+  /// What is known without asking.
+  public KeptFiles kept() {
+    return new KeptFiles(calls.kept(), data, locks);
   }
 
   /// What directories may hold.

@@ -74,7 +74,7 @@ public final class Mount implements AutoCloseable {
         options.flags().contains(MountFlag.ALLOW_OTHER)
             ? Callers.each(skerry, MountPoint.userId())
             : Callers.allAsOne(skerry.files());
-    MountedFiles files = new MountedFiles(skerry, callers, root, log);
+    MountedFiles files = new MountedFiles(skerry, callers, root, options.lookahead(), log);
     FuseDevice device = point.mount(options.source(), options.flags());
     FuseServer server = new FuseServer(device, options.staleness(), files, log);
     skerry.keeper(new KernelKeeper(files.nodes(), server.memory()));

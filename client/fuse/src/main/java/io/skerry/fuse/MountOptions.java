@@ -18,6 +18,8 @@ import java.util.Set;
 ///   it keep; 0: it always asks
 /// @param contentCacheBytes of this machine's disk for what is read of files; 0: as the connection
 ///   has it by itself
+/// @param lookahead whether the next entries are opened for a program that goes through a directory
+///   while the service is far away
 public record MountOptions(
     String path,
     String source,
@@ -25,7 +27,8 @@ public record MountOptions(
     Duration staleness,
     int threads,
     long metadataCacheBytes,
-    long contentCacheBytes) {
+    long contentCacheBytes,
+    boolean lookahead) {
   /// Each takes two buffers of a mebibyte, and waits while a cluster chooses a leader.
   public static final int THREADS = 16;
 
@@ -53,31 +56,38 @@ public record MountOptions(
   /// Everybody's changes are seen at once, 16 threads.
   public static MountOptions of(String path) {
     return new MountOptions(
-        path, "skerry:" + path, Set.of(), Duration.ZERO, THREADS, METADATA_CACHE_BYTES, 0);
+        path, "skerry:" + path, Set.of(), Duration.ZERO, THREADS, METADATA_CACHE_BYTES, 0, true);
   }
 
   public MountOptions with(MountFlag flag) {
     EnumSet<MountFlag> more = EnumSet.of(flag);
     more.addAll(flags);
     return new MountOptions(
-        path, source, more, staleness, threads, metadataCacheBytes, contentCacheBytes);
+        path, source, more, staleness, threads, metadataCacheBytes, contentCacheBytes, lookahead);
   }
 
   public MountOptions withStaleness(Duration value) {
     return new MountOptions(
-        path, source, flags, value, threads, metadataCacheBytes, contentCacheBytes);
+        path, source, flags, value, threads, metadataCacheBytes, contentCacheBytes, lookahead);
   }
 
   public MountOptions withThreads(int value) {
     return new MountOptions(
-        path, source, flags, staleness, value, metadataCacheBytes, contentCacheBytes);
+        path, source, flags, staleness, value, metadataCacheBytes, contentCacheBytes, lookahead);
   }
 
   public MountOptions withMetadataCacheBytes(long value) {
-    return new MountOptions(path, source, flags, staleness, threads, value, contentCacheBytes);
+    return new MountOptions(
+        path, source, flags, staleness, threads, value, contentCacheBytes, lookahead);
   }
 
   public MountOptions withContentCacheBytes(long value) {
-    return new MountOptions(path, source, flags, staleness, threads, metadataCacheBytes, value);
+    return new MountOptions(
+        path, source, flags, staleness, threads, metadataCacheBytes, value, lookahead);
+  }
+
+  public MountOptions withoutLookahead() {
+    return new MountOptions(
+        path, source, flags, staleness, threads, metadataCacheBytes, contentCacheBytes, false);
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.delegation.DelegationTable;
@@ -8,10 +10,14 @@ import io.skerry.metadata.raft.delegation.Subject;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Entry;
+import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,6 +38,10 @@ final class DelegatedReads {
   record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
     static Asked of(FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
       return new Asked(ask.place().replica(), ask.caller().sessionOwner(), lease, staleness);
+    }
+
+    boolean keeps() {
+      return lease != 0 && staleness.isEmpty();
     }
   }
 
@@ -57,7 +67,7 @@ final class DelegatedReads {
   }
 
   <R> R read(Asked asked, Query<R> query, Keeping<R> keeping) {
-    if (asked.lease() == 0 || asked.staleness().isPresent()) {
+    if (!asked.keeps()) {
       return calls.read(
           asked.replica(), asked.staleness(), view -> query.answer(view, view.index()));
     }
@@ -77,6 +87,36 @@ final class DelegatedReads {
               .flatMap(it -> granted(table, asked, seen.subjectsOfPlace(it), before))
               .map(place -> keeping.place(reply, place))
               .orElse(reply);
+        });
+  }
+
+  /// A page whose entries may be kept one by one: each hangs on the way there and on its own inode
+  /// (ADR 0123). If the page cannot be kept, those that are at rest can.
+  ListReply entries(Asked asked, ListDirectory listing, Query<ListReply> query) {
+    DelegationTable table = asked.replica().delegations();
+    long before = table.nanos();
+    return calls.read(
+        asked.replica(),
+        view -> {
+          ReadSet seen = new ReadSet(view);
+          ListReply.Builder page = query.answer(seen, view.index()).toBuilder();
+          Inode directory = listing.directory(view);
+          var _ = seen.way(directory.key());
+          Optional<Delegated> whole = granted(table, asked, seen.subjects(), before);
+          if (whole.isPresent()) {
+            return page.setDelegated(whole.get()).setDirectory(directory.id().value()).build();
+          }
+          Set<Subject> entries = new HashSet<>();
+          for (Entry entry : page.getEntriesList()) {
+            entries.add(new Subject(directory.namespace(), entry.getAttributes().getInode()));
+          }
+          List<Subject> changing = table.changing(entries, before);
+          if (changing.size() < entries.size()) {
+            Set<Subject> resting = seen.subjectsOfPlace(directory.id());
+            changing.forEach(resting::remove);
+            granted(table, asked, resting, before).ifPresent(page::setResting);
+          }
+          return page.build();
         });
   }
 

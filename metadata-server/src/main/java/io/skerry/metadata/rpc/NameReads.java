@@ -172,9 +172,13 @@ final class NameReads {
       return calls.read(
           ask.place().replica(), view -> new LocatedPage(view, access.rows()).answer(query));
     }
-    return reads.read(
-        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
-        (rows, index) -> pages.answer(query, rows, index, access.rows()),
-        (page, granted) -> page.toBuilder().setDelegated(granted).build());
+    DelegatedReads.Asked who =
+        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness);
+    DelegatedReads.Query<ListReply> answer =
+        (rows, index) -> pages.answer(query, rows, index, access.rows());
+    return request.getApart() && who.keeps() && !namesOnly
+        ? reads.entries(who, query, answer)
+        : reads.read(
+            who, answer, (page, granted) -> page.toBuilder().setDelegated(granted).build());
   }
 }

@@ -80,6 +80,7 @@ final class Replies {
         .setLinkTarget(inode.linkTarget())
         .setDevice(inode.extras().device())
         .setAcl(inode.extras().acl() != 0 || inode.extras().defaultAcl() != 0)
+        .setNoExtendedAttributes(inode.extras().attributeBytes() == 0)
         .build();
   }
 

@@ -200,6 +200,11 @@ public final class Overlay implements StateReader {
     return keys;
   }
 
+  /// A row without the changes that were made here.
+  public <R extends Row> Optional<R> before(RowKey<R> key) {
+    return below.get(key);
+  }
+
   /// Directories that were there and have changed in what {@link Inode#asWay()} keeps.
   public List<RowKey<Inode>> changedWays() {
     List<RowKey<Inode>> ways = new ArrayList<>();

@@ -30,9 +30,14 @@ public record CliRun(Path home) {
 
   /// Writes the configuration of a user who knows this cluster with these identities.
   public static CliRun of(LocalCluster cluster, Path home, List<String> users) throws IOException {
+    return of(cluster, home, users, cluster.metadataServers());
+  }
+
+  /// The same for one who knows it by these addresses.
+  public static CliRun of(LocalCluster cluster, Path home, List<String> users, List<String> servers)
+      throws IOException {
     StringBuilder yaml = new StringBuilder("default: test\nclusters:\n  test:\n    servers: [");
-    yaml.append(
-        String.join(", ", cluster.metadataServers().stream().map(s -> '"' + s + '"').toList()));
+    yaml.append(String.join(", ", servers.stream().map(s -> '"' + s + '"').toList()));
     yaml.append("]\n    identity: ").append(users.get(0)).append("\nidentities:\n");
     for (String user : users) {
       Path folder = cluster.identity(user);

@@ -50,6 +50,8 @@ public final class MountCommand implements Callable<Integer> {
             + " has changed them; not for others under allow_other (default: 64; 0: always ask).",
         "content_cache=MEBIBYTES: of this machine's disk for what is read of files, encrypted as it"
             + " came, so that it need not come again (default: as the profile says).",
+        "nolookahead: far from the service, open and list nothing ahead of programs that go through"
+            + " a directory.",
         "threads=N: requests answered at the same time (default: 16)."
       })
   private List<String> options = List.of();

@@ -27,6 +27,7 @@ final class MountWords {
             case "noexec" -> options.with(MountFlag.NO_EXEC);
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
+            case "nolookahead" -> options.withoutLookahead();
             case "staleness" -> stale(options, seconds(word, value));
             case "threads" -> threads(options, word, value);
             case "metadata_cache" -> options.withMetadataCacheBytes(mebibytes(word, value));

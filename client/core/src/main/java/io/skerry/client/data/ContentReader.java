@@ -72,8 +72,10 @@ public final class ContentReader {
     return opened(context, held.path(), reply, /* held= */ false);
   }
 
-  /// @param held whether the service holds it already
-  private static ContentReader opened(
+  /// Of a file that the service has opened.
+  ///
+  /// @param held whether it holds it already
+  public static ContentReader opened(
       DataContext context, RemotePath path, OpenFileReply reply, boolean held)
       throws SkerryException {
     FileStatus status = StatusTranslation.status(path, reply.getAttributes());

@@ -6,6 +6,8 @@ import io.skerry.client.metadata.KeptAnswers.Term;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.ListReply;
+import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -104,7 +106,8 @@ final class AnswerCache {
     return found;
   }
 
-  private Optional<Message> find(Message question) {
+  /// The same without being counted.
+  Optional<Message> find(Message question) {
     return answers.get(question).filter(this::usable).map(Kept::answer);
   }
 
@@ -145,30 +148,25 @@ final class AnswerCache {
   }
 
   /// Keeps the answer if nothing has come in between.
-  ///
-  /// @param parts what it says to other questions; kept only if it is delegated
   synchronized void answered(
-      Question question,
-      Message answer,
-      Optional<Delegated> delegated,
-      Duration life,
-      List<Cacheable.Part> parts) {
+      Question question, Message answer, Optional<Delegated> delegated, Duration life) {
     open.remove(question);
     Delegated granted = granted(question, delegated);
     List<Long> on = granted.getInodesList();
     if (on.isEmpty() && (stalenessNanos == 0 || question.changedMeanwhile)) {
       return;
     }
-    Term term = term(question, granted, life);
-    answers.put(question.message, answer, on, term);
-    if (!on.isEmpty() && !parts.isEmpty()) {
-      Set<Long> own = new HashSet<>();
-      parts.forEach(part -> own.add(part.inode()));
-      List<Long> way = on.stream().filter(inode -> !own.contains(inode)).toList();
-      for (Cacheable.Part part : parts) {
-        List<Long> both = new ArrayList<>(way);
-        both.add(part.inode());
-        answers.put(part.question(), part.answer(), both, term);
+    answers.put(question.message, answer, on, term(question, granted, life));
+  }
+
+  /// Keeps the entries of a page if nothing has come in between; before {@link #answered}.
+  void listed(Question question, ListReply page, Duration life) {
+    List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.message, page);
+    synchronized (this) {
+      Delegated granted = granted(question, Optional.of(ListedEntries.grant(page)));
+      if (granted.getInodesCount() > 0) {
+        Term term = term(question, granted, life);
+        parts.forEach(part -> answers.put(part.question(), part.answer(), part.marks(), term));
       }
     }
   }
@@ -235,6 +233,9 @@ final class AnswerCache {
     Set<Long> touched = new HashSet<>();
     there.ifPresent(touched::add);
     inode(above).ifPresent(touched::add);
+    if (kind != OwnChange.Kind.ATTRIBUTES) {
+      path.parent().numbered().ifPresent(touched::add);
+    }
     Optional<Message> beside =
         kind == OwnChange.Kind.ADDING ? Questions.siblings(path.reference()) : Optional.empty();
     synchronized (this) {

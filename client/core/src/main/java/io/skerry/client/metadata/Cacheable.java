@@ -3,11 +3,7 @@ package io.skerry.client.metadata;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
-import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
-import io.skerry.proto.rpc.Entry;
-import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.GetAclReply;
 import io.skerry.proto.rpc.GetAclRequest;
 import io.skerry.proto.rpc.GetExtendedAttributeReply;
@@ -22,8 +18,6 @@ import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -37,28 +31,18 @@ import java.util.function.Predicate;
 /// @param recent the question with the age that the answer may have, in milliseconds
 /// @param delegated what the answer may be kept by, if it may
 /// @param absent whether the answer is that there is nothing
-/// @param parts what the same answer says to other questions
 public record Cacheable<Q extends Message, R extends Message>(
     MethodDescriptor<Q, R> method,
     Duration life,
     BiFunction<Q, Long, Q> under,
     BiFunction<Q, Integer, Q> recent,
     Function<R, Optional<Delegated>> delegated,
-    Predicate<R> absent,
-    BiFunction<Q, R, List<Part>> parts) {
-  /// An answer that comes with another one.
-  ///
-  /// @param inode what it hangs on beside the way to the directory
-  record Part(Message question, Message answer, long inode) {}
-
+    Predicate<R> absent) {
   /// A third of what a removed right may live on.
   private static final Duration NAMES = Duration.ofSeconds(20);
 
   /// Of the shortest validity of capabilities and read handles a quarter at most.
   private static final Duration CONTENT = Duration.ofMillis(2_500);
-
-  private static final boolean[] NOT_FOLLOWING = {false};
-  private static final boolean[] EITHER_WAY = {false, true};
 
   public static final Cacheable<StatRequest, StatReply> STAT =
       new Cacheable<>(
@@ -67,8 +51,7 @@ public record Cacheable<Q extends Message, R extends Message>(
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-          StatReply::getAbsent,
-          (request, reply) -> List.of());
+          StatReply::getAbsent);
 
   /// The same for who goes through directories: of one that changes all the time he keeps where it
   /// lies. The answer may then have old times and counts.
@@ -79,18 +62,16 @@ public record Cacheable<Q extends Message, R extends Message>(
           (request, lease) -> STAT.under().apply(request, lease).toBuilder().setPlace(true).build(),
           STAT.recent(),
           STAT.delegated(),
-          STAT.absent(),
-          STAT.parts());
+          STAT.absent());
 
   public static final Cacheable<ListRequest, ListReply> LIST =
       new Cacheable<>(
           NamespaceServiceGrpc.getListMethod(),
           NAMES,
-          (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
+          (request, lease) -> request.toBuilder().setDelegationLease(lease).setApart(true).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-          reply -> false,
-          Cacheable::entries);
+          reply -> false);
 
   public static final Cacheable<OpenFileRequest, OpenFileReply> OPEN =
       new Cacheable<>(
@@ -99,8 +80,7 @@ public record Cacheable<Q extends Message, R extends Message>(
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-          reply -> false,
-          (request, reply) -> List.of());
+          reply -> false);
 
   static final Cacheable<ListExtendedAttributesRequest, ListExtendedAttributesReply>
       ATTRIBUTE_NAMES =
@@ -110,8 +90,7 @@ public record Cacheable<Q extends Message, R extends Message>(
               (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
               (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
               reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-              reply -> false,
-              (request, reply) -> List.of());
+              reply -> false);
 
   static final Cacheable<GetExtendedAttributeRequest, GetExtendedAttributeReply> ATTRIBUTE =
       new Cacheable<>(
@@ -120,8 +99,7 @@ public record Cacheable<Q extends Message, R extends Message>(
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-          reply -> false,
-          (request, reply) -> List.of());
+          reply -> false);
 
   static final Cacheable<GetAclRequest, GetAclReply> ACL =
       new Cacheable<>(
@@ -130,33 +108,10 @@ public record Cacheable<Q extends Message, R extends Message>(
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
-          reply -> false,
-          (request, reply) -> List.of());
+          reply -> false);
 
   /// Whether it is [#PLACE], which alone asks in its way.
   boolean place() {
     return under.equals(PLACE.under);
-  }
-
-  /// A page says of each of its entries what a stat of it would; of a symbolic link only to who
-  /// does not follow it.
-  private static List<Part> entries(ListRequest request, ListReply reply) {
-    if (request.getNamesOnly() || !request.getDirectory().getHandle().isEmpty()) {
-      return List.of();
-    }
-    List<Part> parts = new ArrayList<>(2 * reply.getEntriesCount());
-    for (Entry entry : reply.getEntriesList()) {
-      Attributes attributes = entry.getAttributes();
-      StatReply answer =
-          StatReply.newBuilder().setAttributes(attributes).setIndex(reply.getIndex()).build();
-      boolean link = attributes.getType() == FileType.SYMBOLIC_LINK;
-      for (boolean follow : link ? NOT_FOLLOWING : EITHER_WAY) {
-        FileRef.Builder child =
-            request.getDirectory().toBuilder().addNames(entry.getName()).setFollow(follow);
-        StatRequest question = StatRequest.newBuilder().setFile(child).build();
-        parts.add(new Part(question, answer, attributes.getInode()));
-      }
-    }
-    return parts;
   }
 }

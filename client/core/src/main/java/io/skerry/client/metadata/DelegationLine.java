@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /// The stream on which a client keeps its lease for one namespace and is asked to forget. Open only
@@ -37,7 +36,6 @@ final class DelegationLine {
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
-  private static final int RENEWALS_IN_LEASE = 4;
 
   private final String scope;
   private final MetadataRouter router;
@@ -45,6 +43,7 @@ final class DelegationLine {
   private final ScheduledExecutorService timer;
   private final Recalls recalls;
   private final AnswerCache cache;
+  private final RoundTrips trips = new RoundTrips();
   private volatile Optional<Line> line = Optional.empty();
   private boolean starting;
   private boolean closed;
@@ -84,6 +83,11 @@ final class DelegationLine {
     Thread starter = new Thread(this::start, "skerry-delegation");
     starter.setDaemon(true);
     starter.start();
+  }
+
+  /// Whether there is a stream, and its other end is far away.
+  boolean far() {
+    return line.isPresent() && trips.far();
   }
 
   private void start() {
@@ -150,16 +154,18 @@ final class DelegationLine {
     last.ifPresent(Line::finish);
   }
 
+  private record Forgotten(long nanos, List<Delegated> marks) {}
+
   /// One stream, from its beginning until it breaks or is not needed any more.
   private final class Line implements StreamObserver<DelegateReply> {
     private final Session session;
     private final long begunNanos = ElapsedTime.nanos();
     private volatile Optional<ClientCall<DelegateRequest, DelegateReply>> call = Optional.empty();
     private Optional<StreamObserver<DelegateRequest>> requests = Optional.empty();
-    private Optional<ScheduledFuture<?>> renewals = Optional.empty();
-    private final ArrayDeque<List<Delegated>> forgotten = new ArrayDeque<>();
+    private final ArrayDeque<Forgotten> forgotten = new ArrayDeque<>();
+    private volatile boolean over;
     private long lease;
-    private long usableNanos;
+    private volatile long usableNanos;
     private volatile long heardNanos = begunNanos;
 
     Line(Session session) {
@@ -217,21 +223,26 @@ final class DelegationLine {
         finish();
         return;
       }
-      long pause = Math.max(1, told.getLeaseMillis() / RENEWALS_IN_LEASE);
+      renewAfter(0); // over a long line little is left of it
+    }
+
+    private void renewAfter(long nanos) {
       try {
-        renewals =
-            Optional.of(
-                timer.scheduleWithFixedDelay(this::renew, pause, pause, TimeUnit.MILLISECONDS));
+        var unused = timer.schedule(this::renew, nanos, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         finish(); // the client is being closed
       }
     }
 
     private synchronized void renewed(long clock) {
+      trips.took(heardNanos - clock);
       cache.renewed(lease, clock + usableNanos);
     }
 
     private void renew() {
+      if (over) {
+        return;
+      }
       long now = ElapsedTime.nanos();
       if (now - heardNanos > SILENCE_NANOS) {
         giveUp();
@@ -245,13 +256,19 @@ final class DelegationLine {
           DelegateRequest.newBuilder()
               .setRenew(DelegationRenewal.newBuilder().setClock(now).addAllReturned(leaving()))
               .build());
+      renewAfter(trips.pauseNanos(usableNanos));
     }
 
-    /// What was forgotten some renewals ago. Before that somebody else may still have it, as
+    /// What was forgotten half a lease ago. Before that somebody else may still have it, as
     /// `AnswerKeeper` says.
     private List<Delegated> leaving() {
-      forgotten.addLast(cache.takeForgotten());
-      return forgotten.size() > RENEWALS_IN_LEASE / 2 ? forgotten.removeFirst() : List.of();
+      List<Delegated> marks = cache.takeForgotten();
+      long now = ElapsedTime.nanos();
+      if (!marks.isEmpty()) {
+        forgotten.addLast(new Forgotten(now, marks));
+      }
+      boolean due = !forgotten.isEmpty() && now - forgotten.getFirst().nanos() >= usableNanos;
+      return due ? forgotten.removeFirst().marks() : List.of();
     }
 
     private synchronized void send(DelegateRequest message) {
@@ -277,9 +294,7 @@ final class DelegationLine {
 
     private void over() {
       ended(this);
-      synchronized (this) {
-        renewals.ifPresent(timed -> timed.cancel(false));
-      }
+      over = true;
     }
 
     @Override

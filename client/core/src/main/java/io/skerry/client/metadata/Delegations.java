@@ -7,7 +7,10 @@ import io.skerry.client.ClientConfig;
 import io.skerry.client.transport.ElapsedTime;
 import io.skerry.client.transport.Timers;
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.ListReply;
+import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.Siblings;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -52,7 +55,7 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// What is kept of one namespace.
-  private record Scope(AnswerCache cache, DelegationLine line, SiblingsPace pace) {}
+  private record Scope(AnswerCache cache, DelegationLine line, SiblingsPace pace, NameRuns runs) {}
 
   /// The answer from memory, or from the service.
   @SuppressWarnings("unchecked") // an answer is kept under its question, whose type says its own
@@ -67,11 +70,70 @@ public final class Delegations implements AutoCloseable {
     if (known.isEmpty() && server.isPresent()) {
       known = askNear(scope, server.get(), name, kind, question);
     }
+    if (known.isEmpty()) {
+      known = askWithOthers(scope, name, question);
+    }
     R answer = known.isPresent() ? (R) known.get() : ask(scope, name, kind, question);
     if (kind.absent().test(answer)) {
       throw new CallFailedException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text(), false);
     }
     return answer;
+  }
+
+  /// The file of a question that a listing would answer, too, if the service is far away.
+  private static Optional<FileRef> farName(Scope scope, Message question) {
+    return scope.line().far()
+            && question instanceof StatRequest stat
+            && stat.getRights() == 0
+            && stat.getFile().getNamesCount() > 0
+        ? Optional.of(stat.getFile())
+        : Optional.empty();
+  }
+
+  /// The answer out of a listing, if the names beside it will probably be asked for next.
+  private Optional<Message> askWithOthers(Scope scope, String name, Message question)
+      throws CallFailedException {
+    Optional<ListRequest> listing =
+        farName(scope, question).flatMap(file -> scope.runs().instead(file, ElapsedTime.nanos()));
+    if (listing.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      var unused = ask(scope, name, Cacheable.LIST, listing.get());
+    } catch (CallFailedException e) {
+      if (e.code() == ErrorCode.UNAVAILABLE) {
+        throw e; // the call's time is used up
+      }
+      // Who may not list may still look at a name; if not, that says why.
+    }
+    return scope.cache().find(question);
+  }
+
+  /// The answer of the leader, whatever is in memory; it is kept if it may be.
+  <Q extends Message, R extends Message> R askAnew(String name, Cacheable<Q, R> kind, Q question)
+      throws CallFailedException {
+    Scope scope = scopes.computeIfAbsent(name, this::scope);
+    scope.line().wanted();
+    return ask(scope, name, kind, question);
+  }
+
+  /// The answer if it is in memory.
+  Optional<Message> remembered(String name, Message question) {
+    Scope scope = scopes.get(name);
+    if (scope == null) {
+      return Optional.empty();
+    }
+    Optional<Message> known = scope.cache().find(question);
+    if (known.isPresent() && near.server(name).isEmpty()) {
+      scope.line().wanted();
+    }
+    return known;
+  }
+
+  /// Whether answers about a namespace are being delegated from far away.
+  boolean far(String name) {
+    Scope scope = scopes.get(name);
+    return scope != null && scope.line().far();
   }
 
   private <Q extends Message, R extends Message> Optional<Message> askNear(
@@ -82,7 +144,7 @@ public final class Delegations implements AutoCloseable {
       Optional<R> answer = near.ask(server, name, kind, question);
       if (answer.isPresent()) {
         nearby.increment();
-        scope.cache().answered(asked, answer.get(), Optional.empty(), kind.life(), List.of());
+        scope.cache().answered(asked, answer.get(), Optional.empty(), kind.life());
       }
       return answer.map(Message.class::cast);
     } finally {
@@ -98,8 +160,9 @@ public final class Delegations implements AutoCloseable {
       R answer =
           call(scope, new RoutedCall<>(name, kind.method(), message, false, router.deadline()));
       Optional<Delegated> delegated = kind.delegated().apply(answer);
-      List<Cacheable.Part> parts =
-          delegated.isPresent() ? kind.parts().apply(question, answer) : List.of();
+      if (answer instanceof ListReply page) {
+        scope.cache().listed(asked, page, kind.life());
+      }
       Optional<Message> place = place(kind, question);
       if (place.isPresent() && answer instanceof StatReply found && found.hasPlace()) {
         scope.cache().placed(asked, place.get(), found, found.getPlace(), kind.life());
@@ -109,7 +172,10 @@ public final class Delegations implements AutoCloseable {
         Siblings all = found.getSiblings();
         scope.cache().placed(asked, key, all, all.getDelegated(), kind.life());
       }
-      scope.cache().answered(asked, answer, delegated, kind.life(), parts);
+      scope.cache().answered(asked, answer, delegated, kind.life());
+      if (delegated.isPresent() && !kind.absent().test(answer)) {
+        farName(scope, question).ifPresent(file -> scope.runs().found(file, ElapsedTime.nanos()));
+      }
       return answer;
     } finally {
       scope.cache().failed(asked);
@@ -197,7 +263,10 @@ public final class Delegations implements AutoCloseable {
     AnswerCache cache = new AnswerCache(bytesMax, staleness, ElapsedTime::nanos);
     Recalls recalls = new Recalls(name, cache, () -> keeper, outside);
     return new Scope(
-        cache, new DelegationLine(name, router, sessions, timer, recalls), new SiblingsPace());
+        cache,
+        new DelegationLine(name, router, sessions, timer, recalls),
+        new SiblingsPace(),
+        new NameRuns());
   }
 
   /// Answers from memory, answers from the service, those of them from near by, and requests to

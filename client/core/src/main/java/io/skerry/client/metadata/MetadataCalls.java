@@ -164,6 +164,11 @@ public final class MetadataCalls {
     return new LockCalls(this, sessions);
   }
 
+  /// What is in memory; nothing is for others.
+  public KeptCalls kept() {
+    return new KeptCalls(behalf.isPresent() ? Optional.empty() : delegations, sessions);
+  }
+
   Optional<Behalf> behalf() {
     return behalf;
   }

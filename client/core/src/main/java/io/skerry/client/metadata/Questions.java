@@ -78,12 +78,16 @@ final class Questions {
     if (file.getNamesCount() == 0) {
       return Optional.empty();
     }
-    FileRef.Builder directory =
-        FileRef.newBuilder()
-            .setNamespace(file.getNamespace())
-            .setBase(file.getBase())
-            .addAllNames(file.getNamesList().subList(0, file.getNamesCount() - 1));
-    return Optional.of(StatRequest.newBuilder().setFile(directory).setSiblings(true).build());
+    return Optional.of(StatRequest.newBuilder().setFile(directory(file)).setSiblings(true).build());
+  }
+
+  /// Where a file lies that is named by a name.
+  static FileRef directory(FileRef file) {
+    return FileRef.newBuilder()
+        .setNamespace(file.getNamespace())
+        .setBase(file.getBase())
+        .addAllNames(file.getNamesList().subList(0, file.getNamesCount() - 1))
+        .build();
   }
 
   static Name name(FileRef file) {

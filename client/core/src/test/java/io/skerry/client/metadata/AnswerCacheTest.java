@@ -49,7 +49,7 @@ class AnswerCacheTest {
 
   private void keep(String name, long inode, long grant) {
     AnswerCache.Question asked = cache.ask(question(name));
-    cache.answered(asked, answer(inode), on(grant, 1L, inode), LIFE, List.of());
+    cache.answered(asked, answer(inode), on(grant, 1L, inode), LIFE);
   }
 
   private Optional<Message> found(Message question) {
@@ -84,7 +84,7 @@ class AnswerCacheTest {
     cache.recall(List.of(6L));
     assertTrue(cache.takeForgotten().get(0).getInodesList().contains(1L), "their directory");
 
-    cache.answered(slow, answer(5), on(1, 1L, 5L), LIFE, List.of());
+    cache.answered(slow, answer(5), on(1, 1L, 5L), LIFE);
 
     assertTrue(found(question("a")).isEmpty(), "nobody would ask it back");
   }
@@ -94,7 +94,7 @@ class AnswerCacheTest {
     AnswerCache.Question asked = cache.ask(question(name));
     Delegated granted = on(grant, 1L, inode).orElseThrow();
     cache.placed(asked, placeOf(name), answer(inode), granted, LIFE);
-    cache.answered(asked, answer(inode), Optional.empty(), LIFE, List.of());
+    cache.answered(asked, answer(inode), Optional.empty(), LIFE);
   }
 
   private static Message placeOf(String name) {
@@ -172,8 +172,8 @@ class AnswerCacheTest {
     AnswerCache.Question asked = cache.ask(question("a"));
     AnswerCache.Question other = cache.ask(question("b"));
     cache.recall(List.of(5L));
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE, List.of());
-    cache.answered(other, answer(6), on(2, 1L, 6L), LIFE, List.of());
+    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
+    cache.answered(other, answer(6), on(2, 1L, 6L), LIFE);
     assertTrue(found(question("a")).isEmpty());
     assertEquals(Optional.of(answer(6)), found(question("b")));
   }
@@ -191,7 +191,7 @@ class AnswerCacheTest {
               return now;
             });
     raced.begun(LEASE, now + 1);
-    raced.answered(raced.ask(question("a")), answer(2), on(1, 2L), LIFE, List.of());
+    raced.answered(raced.ask(question("a")), answer(2), on(1, 2L), LIFE);
     assertTrue(raced.find(question("a"), Optional.empty()).isPresent());
     pass(Duration.ofSeconds(1));
     meanwhile.add(() -> raced.begun(LEASE + 1, now + 1));
@@ -204,23 +204,23 @@ class AnswerCacheTest {
     lease(Duration.ofMillis(300));
     AnswerCache.Question asked = cache.ask(question("a"));
     cache.begun(LEASE + 1, now + 1_000_000_000);
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE, List.of());
+    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
     assertTrue(found(question("a")).isEmpty());
   }
 
   @Test
   void whoAsksForItGetsAnswersThatAreALittleOld() {
     AnswerCache lazy = new AnswerCache(1 << 20, Duration.ofSeconds(3), () -> now);
-    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE, List.of());
+    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE);
     pass(Duration.ofMillis(2_999));
     assertEquals(Optional.of(answer(5)), lazy.find(question("a"), Optional.empty()));
     pass(Duration.ofMillis(1));
     assertTrue(lazy.find(question("a"), Optional.empty()).isEmpty());
 
-    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE, List.of());
+    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE);
     AnswerCache.Question open = lazy.ask(question("b"));
     lazy.changed();
-    lazy.answered(open, answer(6), Optional.empty(), LIFE, List.of());
+    lazy.answered(open, answer(6), Optional.empty(), LIFE);
     assertTrue(lazy.find(question("a"), Optional.empty()).isEmpty(), "it sees its own changes");
     assertTrue(
         lazy.find(question("b"), Optional.empty()).isEmpty(), "it may have been read before");
@@ -231,7 +231,7 @@ class AnswerCacheTest {
     lease(Duration.ofMinutes(1));
     AnswerCache.Question asked = cache.ask(question("a"));
     pass(Duration.ofSeconds(1));
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE, List.of());
+    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
     pass(LIFE.minusSeconds(1).minusNanos(1));
     assertEquals(Optional.of(answer(5)), found(question("a")));
     pass(Duration.ofNanos(1));
@@ -258,37 +258,5 @@ class AnswerCacheTest {
     assertTrue(
         told.contains(Delegated.newBuilder().setNumber(3).addInodes(3).build()), told::toString);
     assertEquals(List.of(), cache.takeForgotten());
-  }
-
-  @Test
-  void aPageAnswersForEachOfItsEntriesUntilThatOneIsAskedBack() {
-    lease(Duration.ofMillis(300));
-    AnswerCache.Question asked = cache.ask(question("list"));
-    cache.answered(
-        asked,
-        answer(2),
-        on(1, 1L, 2L, 5L, 6L),
-        LIFE,
-        List.of(
-            new Cacheable.Part(question("a"), answer(5), 5),
-            new Cacheable.Part(question("b"), answer(6), 6)));
-    assertEquals(Optional.of(answer(5)), found(question("a")));
-    assertEquals(Optional.of(answer(6)), found(question("b")));
-
-    cache.recall(List.of(5L));
-    assertTrue(found(question("a")).isEmpty());
-    assertTrue(found(question("list")).isEmpty());
-    assertEquals(Optional.of(answer(6)), found(question("b")), "nobody asked for it");
-    cache.recall(List.of(2L));
-    assertTrue(found(question("b")).isEmpty(), "the directory has another name in it");
-  }
-
-  @Test
-  void aPageThatIsNotDelegatedAnswersForNothingElse() {
-    lease(Duration.ofMillis(300));
-    AnswerCache.Question asked = cache.ask(question("list"));
-    List<Cacheable.Part> parts = List.of(new Cacheable.Part(question("a"), answer(5), 5));
-    cache.answered(asked, answer(2), Optional.empty(), LIFE, parts);
-    assertTrue(found(question("a")).isEmpty());
   }
 }

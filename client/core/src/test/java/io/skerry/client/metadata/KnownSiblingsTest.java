@@ -106,7 +106,7 @@ class KnownSiblingsTest {
     StatReply found =
         StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
     Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();
-    cache.answered(cache.ask(other), found, Optional.of(granted), LIFE, List.of());
+    cache.answered(cache.ask(other), found, Optional.of(granted), LIFE);
 
     StatRequest missing = stat(path("BB").reference());
     assertTrue(((StatReply) cache.find(missing, Optional.empty()).orElseThrow()).getAbsent());

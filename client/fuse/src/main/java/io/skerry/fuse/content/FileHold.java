@@ -6,6 +6,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 /// One part of {@link OpenedFile}, which guards it.
 final class FileHold {
   private final NodeTable nodes;
+  private final EarlyOpens early;
   private final Node node;
   private volatile Optional<FileAccess> writing = Optional.empty();
   private volatile Optional<FileAccess> reading = Optional.empty();
@@ -29,8 +31,9 @@ final class FileHold {
 
   private Optional<FileStatus> last = Optional.empty();
 
-  FileHold(NodeTable nodes, Node node) {
+  FileHold(NodeTable nodes, EarlyOpens early, Node node) {
     this.nodes = nodes;
+    this.early = early;
     this.node = node;
   }
 
@@ -84,7 +87,7 @@ final class FileHold {
   }
 
   FileReader open(FileSystem as, String path) throws SkerryException, FuseFailure {
-    FileReader opened = as.openHeld(path);
+    FileReader opened = early.openHeld(as, path);
     requireSame(opened.status());
     reader = Optional.of(opened);
     reading = Optional.of(new FileAccess(as, opened.byNumber()));

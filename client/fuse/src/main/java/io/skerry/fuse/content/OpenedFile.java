@@ -55,7 +55,7 @@ public final class OpenedFile {
   OpenedFile(OpenedFiles all, Node node) {
     this.all = all;
     this.node = node;
-    this.hold = new FileHold(all.nodes, node);
+    this.hold = new FileHold(all.nodes, all.early, node);
     this.writers = new Writers(hold);
   }
 
@@ -122,7 +122,7 @@ public final class OpenedFile {
 
   private void show(FileReader opened) {
     forgetVersion(opened.size());
-    version = Optional.of(new ReadAhead(opened, all.streams));
+    version = Optional.of(new ReadAhead(opened, all.streams, all.early));
   }
 
   private void forgetVersion(long size) {

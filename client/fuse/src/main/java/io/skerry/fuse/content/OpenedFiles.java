@@ -3,6 +3,7 @@ package io.skerry.fuse.content;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
@@ -20,13 +21,15 @@ public final class OpenedFiles {
   private static final long DIRTY_BYTES_MAX = 64L << 20;
 
   final NodeTable nodes;
+  final EarlyOpens early;
   final OpenStreams streams = new OpenStreams(System::nanoTime);
   final AtomicLong dirtyBytes = new AtomicLong();
   private final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();
 
-  public OpenedFiles(NodeTable nodes, Consumer<String> log) {
+  public OpenedFiles(NodeTable nodes, EarlyOpens early, Consumer<String> log) {
     this.nodes = nodes;
+    this.early = early;
     this.log = log;
   }
 

@@ -5,9 +5,11 @@ import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +25,16 @@ final class ReadAhead {
 
   private final FileReader reader;
   private final OpenStreams all;
+  private final EarlyOpens early;
   private @Nullable StreamWindows stream;
   private long expected;
   private int streak;
   private boolean closed;
 
-  ReadAhead(FileReader reader, OpenStreams all) {
+  ReadAhead(FileReader reader, OpenStreams all, EarlyOpens early) {
     this.reader = reader;
     this.all = all;
+    this.early = early;
   }
 
   FileReader reader() {
@@ -48,7 +52,15 @@ final class ReadAhead {
   /// Reads all that is there of a stretch as long as the target.
   int read(long position, MemorySegment target) throws SkerryException {
     int wanted = (int) Math.min(target.byteSize(), Math.max(0, reader.size() - position));
-    int done = wanted == 0 ? 0 : streamed(position, target.asSlice(0, wanted));
+    if (wanted == 0) {
+      return 0;
+    }
+    Optional<byte[]> whole = early.content(reader);
+    if (whole.isPresent()) {
+      target.copyFrom(MemorySegment.ofArray(whole.get()).asSlice(position, wanted));
+      return wanted;
+    }
+    int done = streamed(position, target.asSlice(0, wanted));
     if (done < wanted) {
       byte[] rest = new byte[wanted - done];
       reader.read(position + done, rest, 0, rest.length);
@@ -94,6 +106,7 @@ final class ReadAhead {
   /// Gives the stream up. Reads that are under way go on.
   synchronized void close() {
     closed = true;
+    early.forget(reader);
     forget();
   }
 }

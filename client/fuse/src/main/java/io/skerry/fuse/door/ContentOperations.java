@@ -5,6 +5,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LockSpec;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.protocol.Errno;
@@ -27,12 +28,14 @@ final class ContentOperations {
   private static final int READ_BYTES_MAX = 1 << 20;
 
   private final OpenedFiles opened;
+  private final Lookahead ahead;
   private final LockOperations locks = new LockOperations();
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
 
-  ContentOperations(OpenedFiles opened) {
+  ContentOperations(OpenedFiles opened, Lookahead ahead) {
     this.opened = opened;
+    this.ahead = ahead;
   }
 
   /// A descriptor of some process, as the kernel holds it.
@@ -84,6 +87,9 @@ final class ContentOperations {
     }
     boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
     boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
+    if (!writes) {
+      ahead.opens(surface.files(), node);
+    }
     OpenedFile file = opened.open(surface.files(), node, reads, writes);
     answer(Handle.of(file, reads, writes, open.flags()), reply);
   }

@@ -2,6 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;
@@ -18,12 +19,15 @@ final class DirectoryOperations {
   private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
   private final OwnChanges changes;
+  private final Lookahead ahead;
 
-  DirectoryOperations(OwnChanges changes) {
+  DirectoryOperations(OwnChanges changes, Lookahead ahead) {
     this.changes = changes;
+    this.ahead = ahead;
   }
 
   void open(Surface surface, Node node, Reply reply) throws SkerryException, FuseFailure {
+    ahead.opens(surface.files(), node);
     Listing listing = new Listing(surface, node, changes);
     listing.begin();
     long number = lastHandle.incrementAndGet();
@@ -39,10 +43,14 @@ final class DirectoryOperations {
     }
     synchronized (listing) {
       listing.goTo(read.offset());
+      if (read.offset() == 0) {
+        ahead.listing(surface.files(), node);
+      }
       for (int given = 0; given < Listing.GIVEN_MAX && listing.hasNext(); given++) {
         if (!write(surface, node, listing, read, reply)) {
           return;
         }
+        listing.named().ifPresent(entry -> ahead.listed(surface.files(), node, entry));
         listing.next();
       }
     }

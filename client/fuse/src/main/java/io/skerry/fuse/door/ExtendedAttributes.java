@@ -3,6 +3,7 @@ package io.skerry.fuse.door;
 import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.FileAttributes;
+import io.skerry.client.KeptFiles;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
@@ -71,7 +72,7 @@ final class ExtendedAttributes {
   private byte[] acl(Node node, String name) throws SkerryException, FuseFailure {
     requireLists(node);
     boolean defaults = name.equals(PosixAcl.DEFAULT);
-    if (!defaults && !surface.status(node).hasAcl()) {
+    if (!surface.status(node).hasAcl()) {
       throw new FuseFailure(Errno.ENODATA); // `ls -l` asks for every file, and few have one
     }
     AccessLists lists = attributes().acl(surface.path(node));
@@ -97,7 +98,10 @@ final class ExtendedAttributes {
       throws SkerryException, FuseFailure {
     ByteArrayOutputStream names = new ByteArrayOutputStream();
     if (has(node)) {
-      List<String> all = new ArrayList<>(attributes().list(surface.path(node)));
+      List<String> all = new ArrayList<>();
+      if (surface.remembered(node).filter(KeptFiles.Remembered::bare).isEmpty()) {
+        all.addAll(attributes().list(surface.path(node)));
+      }
       all.addAll(aclNames(node));
       for (String name : all) {
         names.writeBytes(name.getBytes(StandardCharsets.UTF_8));

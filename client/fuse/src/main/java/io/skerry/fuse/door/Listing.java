@@ -10,6 +10,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -134,8 +135,13 @@ final class Listing {
         : entries.present();
   }
 
+  /// What stands here, good for name, number and type; empty for those two names.
+  Optional<FileStatus> named() {
+    return position < DOTS ? Optional.empty() : Optional.ofNullable(entries.present());
+  }
+
   DirectoryEntry entry() {
-    FileStatus status = position < DOTS ? null : entries.present();
+    FileStatus status = named().orElse(null);
     if (status == null) {
       // The kernel finds out by itself where ".." leads.
       int type = Modes.entryType(FileType.DIRECTORY);

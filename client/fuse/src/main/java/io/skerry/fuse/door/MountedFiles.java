@@ -4,6 +4,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.ahead.EarlyOpens;
+import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
@@ -15,6 +17,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -28,17 +31,22 @@ public final class MountedFiles implements RequestHandler {
   private final FailureLog failures;
   private final ContentOperations contents;
   private final OwnChanges changes = new OwnChanges();
-  private final DirectoryOperations directories = new DirectoryOperations(changes);
+  private final DirectoryOperations directories;
 
   /// @param callers tells who makes a request
   /// @param root the directory that is mounted
-  public MountedFiles(Skerry skerry, Callers callers, FileStatus root, Consumer<String> log) {
+  public MountedFiles(
+      Skerry skerry, Callers callers, FileStatus root, boolean lookahead, Consumer<String> log) {
     this.callers = callers;
     nodes = new NodeTable(root);
-    opened = new OpenedFiles(nodes, log);
+    EarlyOpens early = new EarlyOpens();
+    Lookahead ahead =
+        new Lookahead(nodes, early, Optional.of(skerry.files()).filter(_ -> lookahead));
+    opened = new OpenedFiles(nodes, early, log);
+    directories = new DirectoryOperations(changes, ahead);
     accounts = new Accounts(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
-    contents = new ContentOperations(opened);
+    contents = new ContentOperations(opened, ahead);
     own = face(skerry.files(), /* moment= */ -1);
   }
 

@@ -2,6 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.KeptFiles;
 import io.skerry.client.KeptStatus;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.FileAccess;
@@ -61,6 +62,30 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
   /// @throws FuseFailure ESTALE if another one has taken its name
   KeptStatus kept(Node node) throws SkerryException, FuseFailure {
     Optional<OpenedFile> file = opened.of(node);
+    Optional<KeptStatus> known =
+        file.isPresent() ? Optional.empty() : nodes.known(node, files, moment);
+    if (known.isEmpty()) {
+      known = remembered(node).map(KeptFiles.Remembered::kept);
+    }
+    if (known.isEmpty()) {
+      return asked(node, file);
+    }
+    KeptStatus found = known.get();
+    file.ifPresent(open -> open.noticed(found.status()));
+    return found;
+  }
+
+  /// What the library has under a node's name, from a listing or a lookup. It would not find that
+  /// by a number, as directories and open files are named.
+  Optional<KeptFiles.Remembered> remembered(Node node) throws SkerryException {
+    Optional<String> path = nodes.byName(node);
+    return path.isEmpty()
+        ? Optional.empty()
+        : files.kept().stat(path.get()).filter(it -> it.kept().status().inode() == node.inode());
+  }
+
+  private KeptStatus asked(Node node, Optional<OpenedFile> file)
+      throws SkerryException, FuseFailure {
     Optional<String> own = file.flatMap(open -> open.byNumber(files));
     // Descriptors are inherited and handed on: who has one need not have opened the file.
     Optional<FileAccess> way =
@@ -85,8 +110,7 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
         // The service has not heard of us for long: the name counts.
       }
     }
-    Optional<KeptStatus> known = nodes.known(node, files, moment);
-    KeptStatus found = known.isPresent() ? known.get() : files.statKept(nodes.path(node));
+    KeptStatus found = files.statKept(nodes.path(node));
     if (found.status().inode() != node.inode()) {
       throw new FuseFailure(Errno.ESTALE);
     }

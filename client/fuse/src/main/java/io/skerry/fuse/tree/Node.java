@@ -3,7 +3,7 @@ package io.skerry.fuse.tree;
 import io.skerry.proto.types.FileType;
 import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /// A file, directory or link that the kernel knows by a number. Belongs to a {@link NodeTable},
 /// which alone changes it.
@@ -13,7 +13,7 @@ public final class Node {
   private final FileType type;
 
   /// Names that led here, the newest last.
-  final Set<Link> links = new LinkedHashSet<>();
+  final SequencedSet<Link> links = new LinkedHashSet<>();
 
   /// Until when the kernel was last allowed to answer with its attributes; of System.nanoTime.
   private volatile long keptUntilNanos = System.nanoTime();

@@ -57,15 +57,19 @@ public final class NodeTable {
     if (node.type() == FileType.DIRECTORY) {
       return byNumber(node);
     }
-    Link last = null;
-    for (Link link : node.links) {
-      last = link;
-    }
-    Node parent = last == null ? null : byId.get(last.parent());
-    if (last == null || parent == null) {
-      throw new FuseFailure(Errno.ESTALE);
-    }
-    return path(parent, last.name());
+    return byName(node).orElseThrow(() -> new FuseFailure(Errno.ESTALE));
+  }
+
+  /// The way to a node by the name that it had last.
+  public synchronized Optional<String> byName(Node node) {
+    return parent(node).map(parent -> path(parent, node.links.getLast().name()));
+  }
+
+  /// The directory of that name.
+  public synchronized Optional<Node> parent(Node node) {
+    return node.links.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(byId.get(node.links.getLast().parent()));
   }
 
   private String byNumber(Node directory) {

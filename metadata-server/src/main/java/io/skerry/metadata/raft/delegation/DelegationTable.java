@@ -217,6 +217,14 @@ public final class DelegationTable {
     return OptionalLong.of(grant);
   }
 
+  /// Those that would keep a grant from being given, since they are changing.
+  public synchronized List<Subject> changing(Set<Subject> subjects, long readNanos) {
+    long now = nanoClock.getAsLong();
+    return subjects.stream()
+        .filter(one -> awaited.containsKey(one) || changes.busy(one, readNanos, now))
+        .toList();
+  }
+
   /// The changes of one batch, from their execution until they are applied.
   public synchronized Flight flight() {
     changes.sweep(nanoClock.getAsLong());

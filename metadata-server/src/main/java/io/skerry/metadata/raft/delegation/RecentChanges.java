@@ -95,7 +95,7 @@ final class RecentChanges {
     return subjects.stream().noneMatch(subject -> busy(subject, readNanos, nowNanos));
   }
 
-  private boolean busy(Subject subject, long readNanos, long nowNanos) {
+  boolean busy(Subject subject, long readNanos, long nowNanos) {
     Trace trace = traces.get(subject);
     if (trace == null || trace.inFlight > 0) {
       return trace != null;

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.delegation;
 
+import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Session;
@@ -77,6 +78,10 @@ public record Subject(int namespace, long mark) {
       of(key).ifPresent(touched::add);
       if (key.table() == Table.DENTRY) {
         touched.add(name(key));
+        // Who has a name from a listing holds what it names instead: half as much to note.
+        if (changed.before(key).orElse(null) instanceof Dentry former) {
+          touched.add(new Subject(former.namespace(), former.child().value()));
+        }
         siblings(key, changed).ifPresent(touched::add);
       }
     }

@@ -18,9 +18,11 @@ import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -131,6 +133,14 @@ class DelegationTableTest {
 
   private Command mkdir(String path) {
     return new MakeDirectory(scene.tick(), ADMIN, at(path), Mode.of(0755));
+  }
+
+  @Test
+  void aNameDoesNotGoWithoutTouchingWhatItNames() throws RejectedException {
+    long named = new Lookup(ADMIN, at("d")).answer(scene.store()).id().value();
+    Overlay changed = new Overlay(scene.store());
+    changed.delete(Dentry.key(Scene.NAMESPACE, InodeId.ROOT, new Name("d")));
+    assertTrue(Subject.touched(changed).contains(new Subject(Scene.NAMESPACE, named)));
   }
 
   @Test

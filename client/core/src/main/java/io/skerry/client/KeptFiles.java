@@ -1,0 +1,57 @@
+package io.skerry.client;
+
+import io.skerry.client.data.ContentReader;
+import io.skerry.client.data.DataContext;
+import io.skerry.client.metadata.KeptCalls;
+import io.skerry.client.metadata.RemotePath;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// For doors that save round trips: what the client knows without asking, and files that are opened
+/// before anybody wants them (ADR 0123). There is nothing here without {@link
+/// ClientConfig#withMetadataCacheBytes}, nor for who acts for others. A link in the last name is
+/// not followed.
+public final class KeptFiles {
+  private final KeptCalls calls;
+  private final DataContext data;
+  private final FileLocks locks;
+
+  KeptFiles(KeptCalls calls, DataContext data, FileLocks locks) {
+    this.calls = calls;
+    this.data = data;
+    this.locks = locks;
+  }
+
+  /// A file as it is now.
+  ///
+  /// @param bare whether it is known to have no extended attributes
+  public record Remembered(KeptStatus kept, boolean bare) {}
+
+  /// A file that is open as by {@link FileSystem#openHeld}, and must be closed.
+  ///
+  /// @param current whether opening its path at this moment would be allowed and give the same.
+  ///   Never true after 2.5 s
+  public record OpenedAhead(FileReader reader, BooleanSupplier current) {}
+
+  /// Whether asking ahead pays: the leader of the path's namespace is 5 ms away or more. Known
+  /// after about a second of use.
+  public boolean far(String path) throws SkerryException {
+    return calls.far(FileSystem.settable(path));
+  }
+
+  /// What has this name, if that is in memory and nobody can have changed it.
+  public Optional<Remembered> stat(String path) throws SkerryException {
+    return calls.stat(FileSystem.settable(path));
+  }
+
+  /// Opens a file that will probably be wanted.
+  public Optional<OpenedAhead> openAhead(String path) throws SkerryException {
+    RemotePath file = FileSystem.settable(path);
+    Optional<KeptCalls.Opened> opened = calls.open(file);
+    if (opened.isEmpty()) {
+      return Optional.empty();
+    }
+    ContentReader reader = ContentReader.opened(data, file, opened.get().reply(), /* held= */ true);
+    return Optional.of(new OpenedAhead(new FileReader(reader, locks), opened.get().current()));
+  }
+}

@@ -1,0 +1,69 @@
+package io.skerry.client.metadata;
+
+import com.google.protobuf.Message;
+import io.skerry.client.KeptFiles;
+import io.skerry.client.KeptStatus;
+import io.skerry.client.SkerryException;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// Looks into the client's memory, and asks for what is to be there when it is needed.
+public final class KeptCalls {
+  private final Optional<Delegations> memory;
+  private final Sessions sessions;
+
+  KeptCalls(Optional<Delegations> memory, Sessions sessions) {
+    this.memory = memory;
+    this.sessions = sessions;
+  }
+
+  /// A file that the service holds.
+  ///
+  /// @param current whether the service would answer the same at this moment
+  public record Opened(OpenFileReply reply, BooleanSupplier current) {}
+
+  public boolean far(RemotePath path) {
+    return memory.filter(kept -> kept.far(path.namespace())).isPresent();
+  }
+
+  /// Only what is delegated, never an answer of some age.
+  public Optional<KeptFiles.Remembered> stat(RemotePath path) {
+    StatRequest request = StatRequest.newBuilder().setFile(path.reference()).build();
+    Optional<Message> known = memory.flatMap(kept -> kept.remembered(path.namespace(), request));
+    if (!(known.orElse(null) instanceof StatReply reply) || reply.getAbsent()) {
+      return Optional.empty();
+    }
+    long until = untilNanos(path, request, reply);
+    if (until - System.nanoTime() <= 0) {
+      return Optional.empty();
+    }
+    KeptStatus kept = new KeptStatus(StatusTranslation.status(path, reply.getAttributes()), until);
+    return Optional.of(
+        new KeptFiles.Remembered(kept, reply.getAttributes().getNoExtendedAttributes()));
+  }
+
+  /// Empty if there is no memory.
+  public Optional<Opened> open(RemotePath path) throws SkerryException {
+    if (memory.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      long session = sessions.current(path.namespace()).id();
+      OpenFileRequest request =
+          OpenFileRequest.newBuilder().setFile(path.reference()).setSession(session).build();
+      OpenFileReply reply = memory.get().askAnew(path.namespace(), Cacheable.OPEN, request);
+      return Optional.of(
+          new Opened(reply, () -> untilNanos(path, request, reply) - System.nanoTime() > 0));
+    } catch (CallFailedException e) {
+      throw e.about(path.toString());
+    }
+  }
+
+  private long untilNanos(RemotePath path, Message question, Message answer) {
+    return memory.orElseThrow().keptUntilNanos(path.namespace(), question, answer);
+  }
+}

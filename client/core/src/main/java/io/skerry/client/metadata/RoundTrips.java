@@ -1,0 +1,39 @@
+package io.skerry.client.metadata;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/// How far away the leader is, by the renewals of a lease. The fastest of the last few counts, so
+/// that a busy server does not seem far.
+final class RoundTrips {
+  static final int SAMPLES = 8;
+
+  /// From here on a question costs more by waiting than by anybody's work.
+  private static final long FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final long[] samples = new long[SAMPLES];
+  private int next;
+  private volatile long leastNanos;
+
+  synchronized void took(long nanos) {
+    samples[next] = nanos;
+    next = (next + 1) % SAMPLES;
+    leastNanos = Arrays.stream(samples).min().orElseThrow();
+  }
+
+  /// False until there are enough samples.
+  boolean far() {
+    return leastNanos >= FAR_NANOS;
+  }
+
+  /// Between renewals: half of what is left of one when its answer has come, so that the next is
+  /// there in time. Where nothing is left, haste is of no use.
+  ///
+  /// @param usableNanos for how long a renewal counts, from when it is sent
+  long pauseNanos(long usableNanos) {
+    long left = usableNanos - leastNanos;
+    return Math.max(PAUSE_NANOS_MIN, (left > 0 ? left : usableNanos) / 2);
+  }
+}

@@ -1,0 +1,98 @@
+package io.skerry.client.metadata;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.ListReply;
+import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.StatRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// P2 for what a listing of directory 2, with the files 5 and 6, says of single entries.
+class ListedEntriesTest {
+  private static final long WAY = 1L << 62;
+  private static final Duration LIFE = Duration.ofSeconds(20);
+
+  private final AnswerCache cache = new AnswerCache(1 << 20, Duration.ZERO, () -> 0);
+  private final RemotePath directory = new RemotePath("demo", List.of()).from(new StartInode(2));
+  private final AnswerCache.Question asked;
+
+  ListedEntriesTest() {
+    cache.begun(7, 1);
+    asked = cache.ask(ListRequest.newBuilder().setDirectory(directory.reference()).build());
+  }
+
+  private static Delegated on(Long... marks) {
+    return Delegated.newBuilder().setNumber(1).addAllInodes(List.of(marks)).build();
+  }
+
+  private void answer(ListReply.Builder page) {
+    for (long inode : List.of(5L, 6L)) {
+      page.addEntriesBuilder().setName("f" + inode).getAttributesBuilder().setInode(inode);
+    }
+    cache.listed(asked, page.build(), LIFE);
+    cache.answered(asked, page.build(), Cacheable.LIST.delegated().apply(page.build()), LIFE);
+  }
+
+  private List<String> known() {
+    return Stream.of("f5", "f6").filter(this::known).toList();
+  }
+
+  private boolean known(String name) {
+    return cache
+        .find(StatRequest.newBuilder().setFile(directory.child(name).reference()).build())
+        .isPresent();
+  }
+
+  @Test
+  void eachHangsOnItselfAndOnTheWay() {
+    answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
+    cache.recall(List.of(2L));
+    assertEquals(List.of("f5", "f6"), known());
+    cache.recall(List.of(5L));
+    assertEquals(List.of("f6"), known());
+    cache.recall(List.of(WAY));
+    assertEquals(List.of(), known());
+  }
+
+  @Test
+  void thoseOfAnOlderServerHangOnTheDirectoryToo() {
+    answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
+    cache.recall(List.of(5L));
+    assertEquals(List.of("f6"), known());
+    cache.recall(List.of(2L));
+    assertEquals(List.of(), known());
+  }
+
+  @Test
+  void onlyThoseAtRestAreKept() {
+    answer(ListReply.newBuilder().setResting(on(WAY, 6L)));
+    assertEquals(List.of("f6"), known());
+  }
+
+  @Test
+  void noneIsKeptWithoutAGrant() {
+    answer(ListReply.newBuilder());
+    assertEquals(List.of(), known());
+  }
+
+  @Test
+  void norIfARecallHasCrossedThePage() {
+    cache.recall(List.of(6L));
+    answer(ListReply.newBuilder().setResting(on(WAY, 6L)));
+    assertEquals(List.of(), known());
+  }
+
+  @Test
+  void whoRemovesOneGivesItBackWithTheDirectory() {
+    answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
+    Foreseen foreseen = cache.foresee(directory.child("f5"), OwnChange.Kind.REMOVING);
+    assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReturned(0).getInodesList()));
+    assertEquals(List.of("f6"), known());
+  }
+}

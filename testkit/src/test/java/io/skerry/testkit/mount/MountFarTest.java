@@ -1,0 +1,191 @@
+package io.skerry.testkit.mount;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.skerry.client.ClientConfig;
+import io.skerry.client.FileAttributes;
+import io.skerry.client.KeptFiles;
+import io.skerry.client.LeaderHints;
+import io.skerry.client.NamespaceSpec;
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.fault.FaultProxy;
+import io.skerry.testkit.promise.Contents;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A mount whose metadata server lies behind a long line (ADR 0123). Small files come with their
+/// opens, so the bytes on the line say how many were opened. What saves time may fail on a busy
+/// machine and is tried again; what is read must be right each time.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MountFarTest {
+  private static final int FILES = 20;
+  private static final int SMALL = 4_000;
+
+  private LocalCluster cluster;
+  private FaultProxy line;
+  private Skerry alice;
+  private MountProcess mount;
+  private final Deque<AutoCloseable> started = new ArrayDeque<>();
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    MountProcess.assumePossible();
+    cluster = LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"));
+    started.push(cluster);
+    try (Skerry admin = cluster.connect("admin")) {
+      // One metadata server keeps contents only where one copy will do.
+      admin.cluster().createNamespace(NamespaceSpec.of("far").withOwner("alice").withCopies(1, 1));
+    }
+    line = FaultProxy.before(cluster.metadataServers().getFirst());
+    started.push(line);
+    line.delayMillis(4);
+    alice = cluster.connect("alice");
+    started.push(alice);
+    CliRun bob = CliRun.of(cluster, directory, List.of("bob"), List.of(line.address()));
+    mount = MountProcess.start(bob, directory.resolve("far"), "/far");
+    started.push(mount);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    for (AutoCloseable one : started) {
+      one.close();
+    }
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20)).until(condition);
+  }
+
+  private static String name(int number) {
+    return "%02d".formatted(number);
+  }
+
+  private Path filled(String name, IntUnaryOperator size) throws IOException {
+    alice.files().makeDirectory("/far/" + name, 0755);
+    for (int i = 0; i < FILES; i++) {
+      Contents.write(
+          alice.files(), "/far/" + name + "/" + name(i), Contents.of(i, size.applyAsInt(i)));
+    }
+    return mount.folder().resolve(name);
+  }
+
+  private static void read(Path folder, int from, int to, IntUnaryOperator size)
+      throws IOException {
+    for (int i = from; i < to; i++) {
+      assertArrayEquals(
+          Contents.of(i, size.applyAsInt(i)), Files.readAllBytes(folder.resolve(name(i))));
+    }
+  }
+
+  private static void list(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      assertEquals(FILES, entries.count());
+    }
+  }
+
+  /// Reads the first half; answers whether much of the second has come along.
+  private boolean readsAhead(Path folder) throws IOException {
+    list(folder);
+    long before = line.replyBytes();
+    read(folder, 0, FILES / 2, _ -> SMALL);
+    return line.replyBytes() - before > 0.8 * FILES * SMALL;
+  }
+
+  /// Until files have come ahead, and not again.
+  private void awaitUsed(Path folder) {
+    eventually(
+        () -> {
+          long before = line.replyBytes();
+          boolean ahead = readsAhead(folder);
+          read(folder, FILES / 2, FILES, _ -> SMALL);
+          return ahead && line.replyBytes() - before < 1.4 * FILES * SMALL;
+        });
+  }
+
+  @Test
+  void whatWasOpenedAheadIsUsedUnlessItHasChanged() throws IOException {
+    Path folder = filled("changing", _ -> SMALL);
+    awaitUsed(folder);
+    var _ = readsAhead(folder);
+
+    Contents.overwrite(alice.files(), "/far/changing/10", Contents.of(99, SMALL));
+    alice.files().setMode("/far/changing/11", 0600);
+    alice.files().rename("/far/changing/19", "/far/changing/12", true);
+
+    assertThrows(
+        AccessDeniedException.class, () -> Files.newInputStream(folder.resolve("11")).close());
+    assertArrayEquals(Contents.of(99, SMALL), Files.readAllBytes(folder.resolve("10")));
+    assertArrayEquals(Contents.of(19, SMALL), Files.readAllBytes(folder.resolve("12")));
+  }
+
+  @Test
+  void contentsOfAnySizeAreRight() throws IOException {
+    IntUnaryOperator size = number -> (FILES - 1 - number) * 40_001;
+    Path folder = filled("sizes", size);
+    awaitUsed(filled("younger", _ -> SMALL));
+    list(folder);
+    read(folder, 0, FILES, size);
+  }
+
+  @Test
+  void anExtendedAttributeShowsAtOnceAndWhenItHasRested() throws IOException {
+    Path folder = filled("attributes", _ -> SMALL);
+    var view = Files.getFileAttributeView(folder.resolve("05"), UserDefinedFileAttributeView.class);
+    awaitUsed(folder);
+    assertEquals(List.of(), view.list());
+    alice
+        .files()
+        .attributes()
+        .set("/far/attributes/05", "user.a", new byte[0], FileAttributes.Existing.ANY);
+    assertEquals(List.of("a"), view.list());
+    awaitUsed(filled("later", _ -> SMALL));
+    assertEquals(List.of("a"), view.list());
+  }
+
+  @Test
+  void theSecondNameOfADirectoryBringsTheOthersIfItMayBeListed() throws IOException {
+    var _ = filled("unlisted", _ -> 0);
+    alice.files().setMode("/far/unlisted", 0711);
+    var _ = filled("names", _ -> 0);
+    eventually(
+        () -> {
+          ClientConfig far =
+              cluster
+                  .config("bob", "")
+                  .withServers(List.of(line.address()))
+                  .withLeaderHints(LeaderHints.inMemory());
+          try (Skerry bob = Skerry.connect(far.withMetadataCacheBytes(8 << 20))) {
+            KeptFiles kept = bob.files().kept();
+            eventually(() -> bob.files().exists("/far") && kept.far("/far"));
+            for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
+              assertEquals(0, bob.files().stat("/far/" + path).size());
+            }
+            assertFalse(kept.stat("/far/unlisted/19").isPresent());
+            return kept.stat("/far/names/19").isPresent();
+          }
+        });
+  }
+}
