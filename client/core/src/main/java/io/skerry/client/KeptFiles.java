@@ -8,9 +8,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// For doors that save round trips: what the client knows without asking, and files that are opened
-/// before anybody wants them (ADR 0123). There is nothing here without {@link
-/// ClientConfig#withMetadataCacheBytes}, nor for who acts for others. A link in the last name is
-/// not followed.
+/// before anybody wants them (ADR 0123). A link in the last name is not followed. There is nothing
+/// here without {@link ClientConfig#withMetadataCacheBytes}.
 public final class KeptFiles {
   private final KeptCalls calls;
   private final DataContext data;

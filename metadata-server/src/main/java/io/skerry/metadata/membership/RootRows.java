@@ -118,6 +118,11 @@ public final class RootRows {
     return Optional.ofNullable(users.get(name));
   }
 
+  /// Whether users and their groups are as they were.
+  public boolean sameUsers(RootRows earlier) {
+    return users.equals(earlier.users) && groups.equals(earlier.groups);
+  }
+
   public List<User> users() {
     return List.copyOf(users.values());
   }

@@ -5,7 +5,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.delegation.Client;
@@ -38,6 +40,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
   private final StreamObserver<DelegateReply> answers;
   private boolean closed;
   private volatile Optional<Begun> begun = Optional.empty();
+
+  /// Group 0 as of the last renewal.
+  private volatile Optional<RootRows> judged = Optional.empty();
 
   private record Begun(GroupReplica replica, String namespace, long lease) {
     DelegationTable table() {
@@ -84,6 +89,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     Caller caller = access.caller();
     requireSession(place.replica(), caller, message.getSession());
     requireLease(place.replica());
+    judged = Optional.of(access.rows());
     Client holder =
         new Client(place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
     OptionalLong lease = place.replica().delegations().begin(holder);
@@ -139,6 +145,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     Caller caller = access.caller();
     Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
     new Access.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
+    requireSameRights(caller, lease.namespace());
     if (answers instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
       return; // answers would pile up here for a client that reads none
     }
@@ -154,6 +161,25 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
       case LATER -> LOG.debug("a client renews before it has given back what was asked for");
       case OVER -> over();
     }
+  }
+
+  /// Nobody knows here for whom a client keeps answers. So one that may act for others begins anew
+  /// when anybody's rights change in group 0, where no inode shows it (ADR 0124).
+  private void requireSameRights(Caller caller, String namespace) {
+    RootRows before = judged.orElseThrow();
+    RootRows now = access.rows();
+    boolean acts =
+        caller.superuser()
+            || before.userOf(caller.uid()).filter(it -> !it.actsFor().isEmpty()).isPresent();
+    if (acts
+        && !(now.sameUsers(before) && roles(now, namespace).equals(roles(before, namespace)))) {
+      throw new Failure(ErrorCode.RETRY, "rights of users have changed");
+    }
+    judged = Optional.of(now);
+  }
+
+  private static Optional<Roles> roles(RootRows rows, String namespace) {
+    return rows.namespace(namespace).map(Namespace::roles);
   }
 
   @Override

@@ -28,10 +28,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// One mount for several users of this machine: each has his own rights in it. Needs root, to be
 /// several users.
 @ExtendWith(SharedCluster.class)
+@ResourceLock("for whom bob acts")
 class MountForOthersTest {
   /// A number that no user of the cluster has.
   private static final int STRANGER = 47_110;

@@ -27,10 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// P5: who acts for others has their rights and no more, only for whom an administrator has said,
 /// and only as long.
 @ExtendWith(SharedCluster.class)
+@ResourceLock("for whom bob acts")
 class P5ActingTest {
   private static final int STRANGER = 47_110;
 
@@ -98,6 +100,72 @@ class P5ActingTest {
   private static void write(FileSystem files, String path, int mode) throws Exception {
     try (FileWriter writer = files.create(path, CreateOptions.defaults().withMode(mode))) {
       writer.write(new byte[] {1, 2, 3}, 0, 3);
+    }
+  }
+
+  private Skerry remembering() {
+    return Skerry.connect(cluster.config("bob", "a").withMetadataCacheBytes(8 << 20));
+  }
+
+  /// Everything that a client may keep of a directory with the file f.
+  private static List<Callable<?>> looks(FileSystem files, String directory) {
+    return List.of(
+        () -> files.list(directory),
+        () -> files.find(directory + "/f"),
+        () -> files.exists(directory + "/missing"),
+        () -> files.attributes().list(directory + "/f"),
+        () -> files.attributes().acl(directory + "/f"),
+        () -> Contents.read(files, directory + "/f"));
+  }
+
+  private static void awaitKept(Skerry client, PosixUser user, String directory) {
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              long hits = client.metadataCache().hits();
+              List<Callable<?>> looks = looks(client.files().actingFor(user), directory);
+              for (Callable<?> look : looks) {
+                look.call();
+              }
+              return client.metadataCache().hits() - hits == looks.size();
+            });
+  }
+
+  @Test
+  void whatIsKeptForAnotherIsHisAloneWithTheseGroups() throws Exception {
+    String directory = "/demo/acting-group";
+    FileSystem root = admin.orElseThrow().files();
+    root.makeDirectory(directory, 0750);
+    root.setOwner(directory, Optional.empty(), Optional.of("47200"));
+    write(root, directory + "/f", 0644);
+    try (Skerry client = remembering()) {
+      FileSystem own = client.files();
+      PosixUser withoutGroup = new PosixUser(STRANGER, STRANGER, List.of());
+      for (FileSystem other : List.of(own, own.actingFor(aliceHere), own.actingFor(withoutGroup))) {
+        awaitKept(client, stranger, directory);
+        assertEquals(Optional.empty(), other.kept().stat(directory + "/f"));
+        looks(other, directory).forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
+        refused(ErrorCode.PERMISSION_DENIED, () -> other.kept().openAhead(directory + "/f"));
+      }
+      root.setMode(directory, 0700);
+      looks(own.actingFor(stranger), directory)
+          .forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
+    }
+  }
+
+  @Test
+  void whatIsKeptEndsWithTheRightToActAndNotByItsAge() throws Exception {
+    String directory = "/demo/acting-ended";
+    alice.orElseThrow().files().makeDirectory(directory, 0755);
+    write(alice.orElseThrow().files(), directory + "/f", 0644);
+    try (Skerry client = remembering()) {
+      awaitKept(client, stranger, directory);
+      allow();
+      FileSystem his = client.files().actingFor(stranger);
+      await()
+          .atMost(Duration.ofSeconds(12)) // an answer lives for 20
+          .untilAsserted(() -> refused(ErrorCode.NOT_PERMITTED, () -> his.find(directory + "/f")));
     }
   }
 
@@ -175,7 +243,7 @@ class P5ActingTest {
   }
 
   @Test
-  void whatIsKeptInMemoryForOneIsNotToldToAnother() throws Exception {
+  void whatIsKeptForTheClientsOwnUserIsNotToldToAnother() throws Exception {
     alice.orElseThrow().files().makeDirectory("/demo/acting-kept", 0700);
     write(alice.orElseThrow().files(), "/demo/acting-kept/f", 0600);
     ClientConfig config = cluster.config("alice", "a").withMetadataCacheBytes(16 << 20);

@@ -47,7 +47,7 @@ public final class MountCommand implements Callable<Integer> {
         "staleness=SECONDS: the kernel may answer from what it was told so long ago; faster, but"
             + " changes made elsewhere show later (default: 0).",
         "metadata_cache=MEBIBYTES: memory for names and attributes, given again as long as nobody"
-            + " has changed them; not for others under allow_other (default: 64; 0: always ask).",
+            + " has changed them (default: 64; 0: always ask).",
         "content_cache=MEBIBYTES: of this machine's disk for what is read of files, encrypted as it"
             + " came, so that it need not come again (default: as the profile says).",
         "nolookahead: far from the service, open and list nothing ahead of programs that go through"

@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
+import io.skerry.client.metadata.Asker.Key;
 import io.skerry.client.metadata.KeptAnswers.Kept;
 import io.skerry.client.metadata.KeptAnswers.Term;
 import io.skerry.proto.rpc.Delegated;
@@ -64,7 +65,7 @@ final class AnswerCache {
   /// A question that is being asked. What is asked back meanwhile may be older than its answer, or
   /// newer: nobody knows, so the answer is not kept.
   static final class Question {
-    private final Message message;
+    private final Key key;
     private final long lease;
     private final long askedNanos;
 
@@ -73,8 +74,8 @@ final class AnswerCache {
 
     private boolean changedMeanwhile;
 
-    private Question(Message message, long lease, long askedNanos) {
-      this.message = message;
+    private Question(Key key, long lease, long askedNanos) {
+      this.key = key;
       this.lease = lease;
       this.askedNanos = askedNanos;
     }
@@ -88,6 +89,10 @@ final class AnswerCache {
       return false;
     }
 
+    private Key keyOf(Message other) {
+      return key.asker().key(other);
+    }
+
     /// The lease to ask under; 0 for none.
     long lease() {
       return lease;
@@ -97,9 +102,11 @@ final class AnswerCache {
   /// The answer, if there is one that is certainly right at this moment, or not too old.
   ///
   /// @param place another question whose answer would do
-  Optional<Message> find(Message question, Optional<Message> place) {
-    Optional<Message> found = find(question).or(() -> place.flatMap(this::find));
-    if (found.isEmpty() && question instanceof StatRequest stat && missing(stat.getFile())) {
+  Optional<Message> find(Key key, Optional<Message> place) {
+    Optional<Message> found = find(key).or(() -> place.map(key.asker()::key).flatMap(this::find));
+    if (found.isEmpty()
+        && key.question() instanceof StatRequest stat
+        && missing(key.asker(), stat.getFile())) {
       found = Optional.of(ABSENT);
     }
     (found.isEmpty() ? misses : hits).increment();
@@ -107,8 +114,8 @@ final class AnswerCache {
   }
 
   /// The same without being counted.
-  Optional<Message> find(Message question) {
-    return answers.get(question).filter(this::usable).map(Kept::answer);
+  Optional<Message> find(Key key) {
+    return answers.get(key).filter(this::usable).map(Kept::answer);
   }
 
   private boolean usable(Kept kept) {
@@ -123,10 +130,10 @@ final class AnswerCache {
   }
 
   /// How long this answer is certainly right, unless it is asked back before.
-  synchronized long keptUntilNanos(Message question, Message answer) {
+  synchronized long keptUntilNanos(Key key, Message answer) {
     long now = nanoClock.getAsLong();
     Optional<Kept> kept =
-        answers.get(question).filter(it -> it.answer().equals(answer) && lease.covers(it, now));
+        answers.get(key).filter(it -> it.answer().equals(answer) && lease.covers(it, now));
     if (kept.isEmpty()) {
       return now;
     }
@@ -135,8 +142,8 @@ final class AnswerCache {
   }
 
   /// Before a question is sent; {@link #answered} or {@link #failed} must follow.
-  synchronized Question ask(Message message) {
-    Question question = new Question(message, lease.number(), nanoClock.getAsLong());
+  synchronized Question ask(Key key) {
+    Question question = new Question(key, lease.number(), nanoClock.getAsLong());
     if (lease.number() != 0 || stalenessNanos != 0) {
       open.add(question);
     }
@@ -156,17 +163,19 @@ final class AnswerCache {
     if (on.isEmpty() && (stalenessNanos == 0 || question.changedMeanwhile)) {
       return;
     }
-    answers.put(question.message, answer, on, term(question, granted, life));
+    answers.put(question.key, answer, on, term(question, granted, life));
   }
 
   /// Keeps the entries of a page if nothing has come in between; before {@link #answered}.
   void listed(Question question, ListReply page, Duration life) {
-    List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.message, page);
+    List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.key.question(), page);
     synchronized (this) {
       Delegated granted = granted(question, Optional.of(ListedEntries.grant(page)));
       if (granted.getInodesCount() > 0) {
         Term term = term(question, granted, life);
-        parts.forEach(part -> answers.put(part.question(), part.answer(), part.marks(), term));
+        parts.forEach(
+            part ->
+                answers.put(question.keyOf(part.question()), part.answer(), part.marks(), term));
       }
     }
   }
@@ -177,7 +186,8 @@ final class AnswerCache {
       Question question, Message place, Message answer, Delegated delegated, Duration life) {
     Delegated granted = granted(question, Optional.of(delegated));
     if (granted.getInodesCount() > 0) {
-      answers.put(place, answer, granted.getInodesList(), term(question, granted, life));
+      answers.put(
+          question.keyOf(place), answer, granted.getInodesList(), term(question, granted, life));
     }
   }
 
@@ -216,9 +226,9 @@ final class AnswerCache {
 
   /// Before this client changes a file: forgets what that makes void, as far as it can be told
   /// here. What is missed the service asks back.
-  Foreseen foresee(RemotePath path, OwnChange.Kind kind) {
+  Foreseen foresee(Asker asker, RemotePath path, OwnChange.Kind kind) {
     // What comes between these looks and the lock is missed.
-    List<Kept> about = answers.about(Questions.topic(path));
+    List<Kept> about = answers.about(asker.topic(path));
     Optional<Long> there = inode(about);
     if (kind == OwnChange.Kind.ADDING && there.isPresent()) {
       return Foreseen.getDefaultInstance(); // it will be refused
@@ -226,7 +236,7 @@ final class AnswerCache {
     List<Kept> above =
         kind == OwnChange.Kind.ATTRIBUTES || path.names().isEmpty()
             ? List.of()
-            : answers.about(Questions.topic(path.parent()));
+            : answers.about(asker.topic(path.parent()));
     if (about.isEmpty() && above.isEmpty()) {
       return Foreseen.getDefaultInstance();
     }
@@ -236,8 +246,8 @@ final class AnswerCache {
     if (kind != OwnChange.Kind.ATTRIBUTES) {
       path.parent().numbered().ifPresent(touched::add);
     }
-    Optional<Message> beside =
-        kind == OwnChange.Kind.ADDING ? Questions.siblings(path.reference()) : Optional.empty();
+    Optional<Key> beside =
+        kind == OwnChange.Kind.ADDING ? asker.siblings(path.reference()) : Optional.empty();
     synchronized (this) {
       Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease.number());
       long now = nanoClock.getAsLong();
@@ -283,8 +293,8 @@ final class AnswerCache {
   }
 
   /// Whether there is certainly nothing under a name, by the names beside it.
-  private synchronized boolean missing(FileRef file) {
-    return siblings(Questions.siblings(file), nanoClock.getAsLong())
+  private synchronized boolean missing(Asker asker, FileRef file) {
+    return siblings(asker.siblings(file), nanoClock.getAsLong())
         .filter(
             known ->
                 Collections.binarySearch(known.getDigestsList(), Questions.name(file).digest()) < 0)
@@ -293,7 +303,7 @@ final class AnswerCache {
   }
 
   /// Never by their age: what this client has made since is noted only while they are delegated.
-  private Optional<Siblings> siblings(Optional<Message> question, long now) {
+  private Optional<Siblings> siblings(Optional<Key> question, long now) {
     return question
         .flatMap(answers::get)
         .filter(kept -> lease.covers(kept, now) && kept.term().freshUntilNanos() - now > 0)
@@ -301,8 +311,8 @@ final class AnswerCache {
   }
 
   /// Whether they are known.
-  boolean knowsSiblings(FileRef file) {
-    return siblings(Questions.siblings(file), nanoClock.getAsLong()).isPresent();
+  boolean knowsSiblings(Asker asker, FileRef file) {
+    return siblings(asker.siblings(file), nanoClock.getAsLong()).isPresent();
   }
 
   /// A lease has begun; everything older is void.

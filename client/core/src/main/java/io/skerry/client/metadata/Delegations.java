@@ -55,29 +55,35 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// What is kept of one namespace.
-  private record Scope(AnswerCache cache, DelegationLine line, SiblingsPace pace, NameRuns runs) {}
+  private record Scope(
+      String name, AnswerCache cache, DelegationLine line, SiblingsPace pace, NameRuns runs) {}
 
   /// The answer from memory, or from the service.
   @SuppressWarnings("unchecked") // an answer is kept under its question, whose type says its own
-  <Q extends Message, R extends Message> R ask(String name, Cacheable<Q, R> kind, Q question)
-      throws CallFailedException {
+  <Q extends Message, R extends Message> R ask(
+      String name, Asker asker, Cacheable<Q, R> kind, Q question) throws CallFailedException {
     Scope scope = scopes.computeIfAbsent(name, this::scope);
-    Optional<String> server = near.server(name);
+    Optional<String> server = nearServer(name, asker);
     if (server.isEmpty()) {
       scope.line().wanted();
     }
-    Optional<Message> known = scope.cache().find(question, place(kind, question));
+    Optional<Message> known = scope.cache().find(asker.key(question), place(kind, question));
     if (known.isEmpty() && server.isPresent()) {
       known = askNear(scope, server.get(), name, kind, question);
     }
     if (known.isEmpty()) {
-      known = askWithOthers(scope, name, question);
+      known = askByListing(scope, asker, question);
     }
-    R answer = known.isPresent() ? (R) known.get() : ask(scope, name, kind, question);
+    R answer = known.isPresent() ? (R) known.get() : ask(scope, asker, kind, question);
     if (kind.absent().test(answer)) {
       throw new CallFailedException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text(), false);
     }
     return answer;
+  }
+
+  /// For others the leader is asked.
+  private Optional<String> nearServer(String name, Asker asker) {
+    return asker.behalf().isPresent() ? Optional.empty() : near.server(name);
   }
 
   /// The file of a question that a listing would answer, too, if the service is far away.
@@ -91,40 +97,41 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// The answer out of a listing, if the names beside it will probably be asked for next.
-  private Optional<Message> askWithOthers(Scope scope, String name, Message question)
+  private Optional<Message> askByListing(Scope scope, Asker asker, Message question)
       throws CallFailedException {
     Optional<ListRequest> listing =
-        farName(scope, question).flatMap(file -> scope.runs().instead(file, ElapsedTime.nanos()));
+        farName(scope, question)
+            .flatMap(file -> scope.runs().instead(asker, file, ElapsedTime.nanos()));
     if (listing.isEmpty()) {
       return Optional.empty();
     }
     try {
-      var unused = ask(scope, name, Cacheable.LIST, listing.get());
+      var unused = ask(scope, asker, Cacheable.LIST, listing.get());
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.UNAVAILABLE) {
         throw e; // the call's time is used up
       }
       // Who may not list may still look at a name; if not, that says why.
     }
-    return scope.cache().find(question);
+    return scope.cache().find(asker.key(question));
   }
 
   /// The answer of the leader, whatever is in memory; it is kept if it may be.
-  <Q extends Message, R extends Message> R askAnew(String name, Cacheable<Q, R> kind, Q question)
-      throws CallFailedException {
+  <Q extends Message, R extends Message> R askAnew(
+      String name, Asker asker, Cacheable<Q, R> kind, Q question) throws CallFailedException {
     Scope scope = scopes.computeIfAbsent(name, this::scope);
     scope.line().wanted();
-    return ask(scope, name, kind, question);
+    return ask(scope, asker, kind, question);
   }
 
   /// The answer if it is in memory.
-  Optional<Message> remembered(String name, Message question) {
+  Optional<Message> remembered(String name, Asker asker, Message question) {
     Scope scope = scopes.get(name);
     if (scope == null) {
       return Optional.empty();
     }
-    Optional<Message> known = scope.cache().find(question);
-    if (known.isPresent() && near.server(name).isEmpty()) {
+    Optional<Message> known = scope.cache().find(asker.key(question));
+    if (known.isPresent() && nearServer(name, asker).isEmpty()) {
       scope.line().wanted();
     }
     return known;
@@ -139,7 +146,7 @@ public final class Delegations implements AutoCloseable {
   private <Q extends Message, R extends Message> Optional<Message> askNear(
       Scope scope, String server, String name, Cacheable<Q, R> kind, Q question)
       throws CallFailedException {
-    AnswerCache.Question asked = scope.cache().ask(question);
+    AnswerCache.Question asked = scope.cache().ask(Asker.OWN.key(question));
     try {
       Optional<R> answer = near.ask(server, name, kind, question);
       if (answer.isPresent()) {
@@ -153,12 +160,12 @@ public final class Delegations implements AutoCloseable {
   }
 
   private <Q extends Message, R extends Message> R ask(
-      Scope scope, String name, Cacheable<Q, R> kind, Q question) throws CallFailedException {
-    AnswerCache.Question asked = scope.cache().ask(question);
+      Scope scope, Asker asker, Cacheable<Q, R> kind, Q question) throws CallFailedException {
+    AnswerCache.Question asked = scope.cache().ask(asker.key(question));
     try {
-      Q message = asked.lease() == 0 ? question : under(scope, kind, question, asked.lease());
-      R answer =
-          call(scope, new RoutedCall<>(name, kind.method(), message, false, router.deadline()));
+      Q message =
+          asked.lease() == 0 ? question : under(scope, asker, kind, question, asked.lease());
+      R answer = call(scope, asker, kind.method(), message);
       Optional<Delegated> delegated = kind.delegated().apply(answer);
       if (answer instanceof ListReply page) {
         scope.cache().listed(asked, page, kind.life());
@@ -174,7 +181,8 @@ public final class Delegations implements AutoCloseable {
       }
       scope.cache().answered(asked, answer, delegated, kind.life());
       if (delegated.isPresent() && !kind.absent().test(answer)) {
-        farName(scope, question).ifPresent(file -> scope.runs().found(file, ElapsedTime.nanos()));
+        farName(scope, question)
+            .ifPresent(file -> scope.runs().found(asker, file, ElapsedTime.nanos()));
       }
       return answer;
     } finally {
@@ -182,15 +190,19 @@ public final class Delegations implements AutoCloseable {
     }
   }
 
-  private <Q, R> R call(Scope scope, RoutedCall<Q, R> call) throws CallFailedException {
+  private <Q, R> R call(Scope scope, Asker asker, MethodDescriptor<Q, R> method, Q message)
+      throws CallFailedException {
     boolean found = false;
     try {
-      R answer = router.call(call);
+      R answer =
+          router.call(
+              new RoutedCall<>(
+                  scope.name(), method, message, false, router.deadline(), asker.behalf()));
       found = !(answer instanceof StatReply stat && stat.getAbsent());
       return answer;
     } finally {
-      if (!found && call.request() instanceof StatRequest stat && stat.getSiblings()) {
-        scope.pace().listed(Questions.siblings(stat.getFile()).orElseThrow(), ElapsedTime.nanos());
+      if (!found && message instanceof StatRequest stat && stat.getSiblings()) {
+        scope.pace().listed(asker.siblings(stat.getFile()).orElseThrow(), ElapsedTime.nanos());
       }
     }
   }
@@ -198,12 +210,13 @@ public final class Delegations implements AutoCloseable {
   /// Who goes through directories and misses a name will often make it, and others beside it.
   @SuppressWarnings("unchecked") // it is of the type that it was
   private static <Q extends Message> Q under(
-      Scope scope, Cacheable<Q, ?> kind, Q question, long lease) {
+      Scope scope, Asker asker, Cacheable<Q, ?> kind, Q question, long lease) {
     Q message = kind.under().apply(question, lease);
     if (kind.place()
         && message instanceof StatRequest stat
-        && !scope.cache().knowsSiblings(stat.getFile())
-        && Questions.siblings(stat.getFile())
+        && !scope.cache().knowsSiblings(asker, stat.getFile())
+        && asker
+            .siblings(stat.getFile())
             .filter(all -> scope.pace().due(all, ElapsedTime.nanos()))
             .isPresent()) {
       return (Q) stat.toBuilder().setSiblings(true).build();
@@ -228,21 +241,23 @@ public final class Delegations implements AutoCloseable {
 
   /// Until when an answer may be given again by somebody else; a moment that has passed if it may
   /// not.
-  long keptUntilNanos(String name, Message question, Message answer) {
+  long keptUntilNanos(String name, Asker asker, Message question, Message answer) {
     Scope scope = scopes.get(name);
     long left =
-        scope == null ? 0 : scope.cache().keptUntilNanos(question, answer) - ElapsedTime.nanos();
+        scope == null
+            ? 0
+            : scope.cache().keptUntilNanos(asker.key(question), answer) - ElapsedTime.nanos();
     return System.nanoTime() + left;
   }
 
   /// Before this client asks for a change; empty if there is nothing to foresee.
-  Optional<OwnChange> changing(RemotePath path, MethodDescriptor<?, ?> method) {
+  Optional<OwnChange> changing(Asker asker, RemotePath path, MethodDescriptor<?, ?> method) {
     Scope scope = scopes.get(path.namespace());
     Optional<OwnChange.Kind> kind = OwnChange.kind(method);
     if (scope == null || kind.isEmpty()) {
       return Optional.empty();
     }
-    Foreseen foreseen = scope.cache().foresee(path, kind.get());
+    Foreseen foreseen = scope.cache().foresee(asker, path, kind.get());
     if (keeper.isPresent() && foreseen.getReturnedCount() > 0) {
       List<Long> marks = new ArrayList<>();
       foreseen.getReturnedList().forEach(one -> marks.addAll(one.getInodesList()));
@@ -263,6 +278,7 @@ public final class Delegations implements AutoCloseable {
     AnswerCache cache = new AnswerCache(bytesMax, staleness, ElapsedTime::nanos);
     Recalls recalls = new Recalls(name, cache, () -> keeper, outside);
     return new Scope(
+        name,
         cache,
         new DelegationLine(name, router, sessions, timer, recalls),
         new SiblingsPace(),

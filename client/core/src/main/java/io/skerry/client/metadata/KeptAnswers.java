@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
+import io.skerry.client.metadata.Asker.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ final class KeptAnswers {
 
   private final long bytesMax;
 
-  /// By [Questions#topic(Message)]; the lists are immutable.
+  /// By [Key#topic]; the lists are immutable.
   private final Map<Integer, List<Kept>> byTopic = new ConcurrentHashMap<>();
 
   private final Set<Kept> byAge = new LinkedHashSet<>();
@@ -50,7 +51,7 @@ final class KeptAnswers {
 
   /// One answer; equal to itself only.
   static final class Kept {
-    private final Message question;
+    private final Key key;
     private final int topic;
     private final Message answer;
     private final Term term;
@@ -60,18 +61,18 @@ final class KeptAnswers {
     /// Without a lock: a use that is missed costs one question.
     private boolean used;
 
-    private Kept(Message question, Message answer, Term term, int marks) {
-      this.question = question;
-      this.topic = Questions.topic(question);
+    private Kept(Key key, Message answer, Term term, int marks) {
+      this.key = key;
+      this.topic = key.topic();
       this.answer = answer;
       this.term = term;
-      long wire = (long) answer.getSerializedSize() + question.getSerializedSize();
+      long wire = (long) answer.getSerializedSize() + key.question().getSerializedSize();
       this.bytes = ANSWER_BYTES + BYTES_PER_WIRE_BYTE * wire + HOOK_BYTES * marks;
       this.hooks = new ArrayList<>(marks);
     }
 
     Message question() {
-      return question;
+      return key.question();
     }
 
     Message answer() {
@@ -90,9 +91,9 @@ final class KeptAnswers {
     }
   }
 
-  Optional<Kept> get(Message question) {
-    for (Kept kept : about(Questions.topic(question))) {
-      if (kept.question.equals(question)) {
+  Optional<Kept> get(Key key) {
+    for (Kept kept : about(key.topic())) {
+      if (kept.key.equals(key)) {
         if (!kept.used) {
           kept.used = true;
         }
@@ -110,9 +111,9 @@ final class KeptAnswers {
   /// Keeps an answer in place of the last one, unless it is too large.
   ///
   /// @param on marks that it hangs on; none if it is not delegated
-  void put(Message question, Message answer, List<Long> on, Term term) {
-    get(question).ifPresent(this::remove);
-    Kept kept = new Kept(question, answer, term, on.size());
+  void put(Key key, Message answer, List<Long> on, Term term) {
+    get(key).ifPresent(this::remove);
+    Kept kept = new Kept(key, answer, term, on.size());
     if (kept.bytes + MARK_BYTES * on.size() > bytesMax / SHARE_MAX) {
       return;
     }

@@ -14,10 +14,12 @@ import java.util.function.BooleanSupplier;
 /// Looks into the client's memory, and asks for what is to be there when it is needed.
 public final class KeptCalls {
   private final Optional<Delegations> memory;
+  private final Asker asker;
   private final Sessions sessions;
 
-  KeptCalls(Optional<Delegations> memory, Sessions sessions) {
+  KeptCalls(Optional<Delegations> memory, Asker asker, Sessions sessions) {
     this.memory = memory;
+    this.asker = asker;
     this.sessions = sessions;
   }
 
@@ -33,7 +35,8 @@ public final class KeptCalls {
   /// Only what is delegated, never an answer of some age.
   public Optional<KeptFiles.Remembered> stat(RemotePath path) {
     StatRequest request = StatRequest.newBuilder().setFile(path.reference()).build();
-    Optional<Message> known = memory.flatMap(kept -> kept.remembered(path.namespace(), request));
+    Optional<Message> known =
+        memory.flatMap(kept -> kept.remembered(path.namespace(), asker, request));
     if (!(known.orElse(null) instanceof StatReply reply) || reply.getAbsent()) {
       return Optional.empty();
     }
@@ -55,7 +58,7 @@ public final class KeptCalls {
       long session = sessions.current(path.namespace()).id();
       OpenFileRequest request =
           OpenFileRequest.newBuilder().setFile(path.reference()).setSession(session).build();
-      OpenFileReply reply = memory.get().askAnew(path.namespace(), Cacheable.OPEN, request);
+      OpenFileReply reply = memory.get().askAnew(path.namespace(), asker, Cacheable.OPEN, request);
       return Optional.of(
           new Opened(reply, () -> untilNanos(path, request, reply) - System.nanoTime() > 0));
     } catch (CallFailedException e) {
@@ -64,6 +67,6 @@ public final class KeptCalls {
   }
 
   private long untilNanos(RemotePath path, Message question, Message answer) {
-    return memory.orElseThrow().keptUntilNanos(path.namespace(), question, answer);
+    return memory.orElseThrow().keptUntilNanos(path.namespace(), asker, question, answer);
   }
 }

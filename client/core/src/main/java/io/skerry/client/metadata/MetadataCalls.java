@@ -20,6 +20,10 @@ public final class MetadataCalls {
   private final Sessions sessions;
   private final Optional<Delegations> delegations;
   private final Optional<Behalf> behalf;
+  private final Asker asker;
+
+  /// The delegations as far as he may use them: others have not asked for answers of some age.
+  private final Optional<Delegations> memory;
 
   /// @param delegations answers from memory; empty: every question goes to the service
   public MetadataCalls(
@@ -36,6 +40,8 @@ public final class MetadataCalls {
     this.sessions = sessions;
     this.delegations = delegations;
     this.behalf = behalf;
+    this.asker = new Asker(behalf);
+    this.memory = delegations.filter(kept -> behalf.isEmpty() || kept.linearizable());
   }
 
   /// The same calls, those on files being made for somebody else.
@@ -44,15 +50,14 @@ public final class MetadataCalls {
     return new MetadataCalls(router, sessions, delegations, Optional.of(other));
   }
 
-  /// Asks what may be answered from memory. What was answered to one is not given to another: for
-  /// others the service is always asked.
+  /// Asks what may be answered from memory.
   public <Q extends Message, R extends Message> R query(
       RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
-    if (delegations.isEmpty() || behalf.isPresent()) {
+    if (memory.isEmpty()) {
       return query(path, kind.method(), request);
     }
     try {
-      return delegations.get().ask(path.namespace(), kind, request);
+      return memory.get().ask(path.namespace(), asker, kind, request);
     } catch (CallFailedException e) {
       throw e.about(path.toString());
     }
@@ -69,9 +74,9 @@ public final class MetadataCalls {
   /// Until when an answer of {@link #query} may be given again by somebody else; a moment that has
   /// passed if it may not.
   long keptUntilNanos(RemotePath path, Message request, Message answer) {
-    return delegations.isEmpty() || behalf.isPresent()
+    return memory.isEmpty()
         ? System.nanoTime()
-        : delegations.get().keptUntilNanos(path.namespace(), request, answer);
+        : memory.get().keptUntilNanos(path.namespace(), asker, request, answer);
   }
 
   /// Asks; safe to repeat.
@@ -94,10 +99,7 @@ public final class MetadataCalls {
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request)
       throws SkerryException {
-    Optional<OwnChange> own =
-        behalf.isPresent()
-            ? Optional.empty()
-            : delegations.flatMap(kept -> kept.changing(path, method));
+    Optional<OwnChange> own = memory.flatMap(kept -> kept.changing(asker, path, method));
     Function<RequestId, Q> telling = id -> request.apply(own.map(it -> it.on(id)).orElse(id));
     Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, telling, behalf);
     try {
@@ -164,9 +166,9 @@ public final class MetadataCalls {
     return new LockCalls(this, sessions);
   }
 
-  /// What is in memory; nothing is for others.
+  /// What is in memory.
   public KeptCalls kept() {
-    return new KeptCalls(behalf.isPresent() ? Optional.empty() : delegations, sessions);
+    return new KeptCalls(memory, asker, sessions);
   }
 
   Optional<Behalf> behalf() {

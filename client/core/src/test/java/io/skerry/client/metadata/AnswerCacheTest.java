@@ -1,15 +1,18 @@
 package io.skerry.client.metadata;
 
+import static io.skerry.client.metadata.Asker.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.skerry.client.metadata.Asker.Key;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.security.Behalf;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -26,8 +29,8 @@ class AnswerCacheTest {
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
   private final AnswerCache cache = new AnswerCache(BYTES_MAX, Duration.ZERO, () -> now);
 
-  private static Message question(String name) {
-    return StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build();
+  private static Key question(String name) {
+    return OWN.key(StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build());
   }
 
   private static Message answer(long inode) {
@@ -52,8 +55,30 @@ class AnswerCacheTest {
     cache.answered(asked, answer(inode), on(grant, 1L, inode), LIFE);
   }
 
-  private Optional<Message> found(Message question) {
+  private Optional<Message> found(Key question) {
     return cache.find(question, Optional.empty());
+  }
+
+  private static Key questionOf(int uid, int gid, Integer... groups) {
+    return new Asker(Optional.of(new Behalf(uid, gid, List.of(groups))))
+        .key(question("a").question());
+  }
+
+  @Test
+  void eachOfManyUsersHasHisOwnAnswerAndOneRecallEndsAll() {
+    lease(Duration.ofMillis(300));
+    for (int uid = 1; uid <= 100; uid++) {
+      cache.answered(cache.ask(questionOf(uid, 7, 8)), answer(uid), on(uid, 5L), LIFE);
+    }
+    for (int uid = 1; uid <= 100; uid++) {
+      assertEquals(Optional.of(answer(uid)), found(questionOf(uid, 7, 8)));
+    }
+    for (Key other :
+        List.of(question("a"), questionOf(101, 7, 8), questionOf(1, 7), questionOf(1, 9, 8))) {
+      assertEquals(Optional.empty(), found(other));
+    }
+    cache.recall(List.of(5L));
+    assertEquals(0, cache.counts().bytes());
   }
 
   @Test

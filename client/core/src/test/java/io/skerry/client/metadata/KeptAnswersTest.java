@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import static io.skerry.client.metadata.Asker.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,19 +36,19 @@ final class KeptAnswersTest {
           model.values().removeIf(on -> on.contains(mark));
         }
         case 1 -> {
-          answers.get(question).ifPresent(answers::remove);
+          answers.get(OWN.key(question)).ifPresent(answers::remove);
           model.remove(question);
         }
         default -> {
           List<Long> on = random.longs(3, 0, MARKS).boxed().toList();
-          answers.put(question, question, on, new KeptAnswers.Term(1, step, 0, 0));
+          answers.put(OWN.key(question), question, on, new KeptAnswers.Term(1, step, 0, 0));
           model.put(question, on);
         }
       }
       Map<Message, List<Long>> kept = new HashMap<>();
       answers.all().forEach(one -> kept.put(one.answer(), one.marks()));
       assertEquals(model, kept, "step " + step);
-      assertEquals(model.containsKey(question), answers.get(question).isPresent());
+      assertEquals(model.containsKey(question), answers.get(OWN.key(question)).isPresent());
       before.removeAll(marks(model));
       assertEquals(before, answers.marks().takeForgotten().keySet(), "step " + step);
     }
@@ -58,10 +59,11 @@ final class KeptAnswersTest {
     KeptAnswers answers = new KeptAnswers(1 << 20);
     for (int number = 0; number <= KeptAnswers.TOPIC_MAX; number++) {
       Message question = colliding(number, 0);
-      answers.put(question, question, List.of((long) number), new KeptAnswers.Term(1, 1, 0, 0));
+      answers.put(
+          OWN.key(question), question, List.of((long) number), new KeptAnswers.Term(1, 1, 0, 0));
     }
     assertEquals(KeptAnswers.TOPIC_MAX, answers.about(Questions.topic(colliding(0, 0))).size());
-    assertTrue(answers.get(colliding(0, 0)).isEmpty());
+    assertTrue(answers.get(OWN.key(colliding(0, 0))).isEmpty());
     assertEquals(Set.of(0L), answers.marks().takeForgotten().keySet());
   }
 
@@ -72,9 +74,9 @@ final class KeptAnswersTest {
     for (long number = 0; number < 5_000; number++) {
       Message question = FileRef.newBuilder().setBase(number).build();
       KeptAnswers.Term term = new KeptAnswers.Term(1, 1, 0, 0);
-      shared.put(question, question, LongStream.range(0, 10).boxed().toList(), term);
+      shared.put(OWN.key(question), question, LongStream.range(0, 10).boxed().toList(), term);
       List<Long> own = LongStream.range(10 * number, 10 * number + 10).boxed().toList();
-      apart.put(question, question, own, term);
+      apart.put(OWN.key(question), question, own, term);
       assertTrue(Math.max(shared.bytes(), apart.bytes()) <= 1 << 20);
     }
     assertTrue(shared.all().size() > 3 * apart.all().size() / 2);

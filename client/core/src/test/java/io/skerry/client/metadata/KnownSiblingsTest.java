@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import static io.skerry.client.metadata.Asker.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,7 +38,7 @@ class KnownSiblingsTest {
   }
 
   private AnswerCache.Question ask() {
-    return cache.ask(stat(path("any").reference()));
+    return cache.ask(OWN.key(stat(path("any").reference())));
   }
 
   /// The directory had the name "old" only.
@@ -51,11 +52,11 @@ class KnownSiblingsTest {
   }
 
   private boolean free(String name) {
-    return cache.find(stat(path(name).reference()), Optional.empty()).isPresent();
+    return cache.find(OWN.key(stat(path(name).reference())), Optional.empty()).isPresent();
   }
 
   private Foreseen make(String name) {
-    return cache.foresee(path(name), OwnChange.Kind.ADDING);
+    return cache.foresee(OWN, path(name), OwnChange.Kind.ADDING);
   }
 
   @Test
@@ -106,12 +107,13 @@ class KnownSiblingsTest {
     StatReply found =
         StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
     Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();
-    cache.answered(cache.ask(other), found, Optional.of(granted), LIFE);
+    cache.answered(cache.ask(OWN.key(other)), found, Optional.of(granted), LIFE);
 
     StatRequest missing = stat(path("BB").reference());
-    assertTrue(((StatReply) cache.find(missing, Optional.empty()).orElseThrow()).getAbsent());
+    assertTrue(
+        ((StatReply) cache.find(OWN.key(missing), Optional.empty()).orElseThrow()).getAbsent());
     assertEquals(Foreseen.getDefaultInstance(), make("BB"));
-    assertEquals(Optional.of(found), cache.find(other, Optional.empty()));
+    assertEquals(Optional.of(found), cache.find(OWN.key(other), Optional.empty()));
   }
 
   private static StatRequest stat(FileRef file) {

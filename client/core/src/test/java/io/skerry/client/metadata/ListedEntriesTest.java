@@ -1,5 +1,6 @@
 package io.skerry.client.metadata;
 
+import static io.skerry.client.metadata.Asker.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.rpc.Delegated;
@@ -24,7 +25,8 @@ class ListedEntriesTest {
 
   ListedEntriesTest() {
     cache.begun(7, 1);
-    asked = cache.ask(ListRequest.newBuilder().setDirectory(directory.reference()).build());
+    asked =
+        cache.ask(OWN.key(ListRequest.newBuilder().setDirectory(directory.reference()).build()));
   }
 
   private static Delegated on(Long... marks) {
@@ -45,7 +47,7 @@ class ListedEntriesTest {
 
   private boolean known(String name) {
     return cache
-        .find(StatRequest.newBuilder().setFile(directory.child(name).reference()).build())
+        .find(OWN.key(StatRequest.newBuilder().setFile(directory.child(name).reference()).build()))
         .isPresent();
   }
 
@@ -91,7 +93,7 @@ class ListedEntriesTest {
   @Test
   void whoRemovesOneGivesItBackWithTheDirectory() {
     answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
-    Foreseen foreseen = cache.foresee(directory.child("f5"), OwnChange.Kind.REMOVING);
+    Foreseen foreseen = cache.foresee(OWN, directory.child("f5"), OwnChange.Kind.REMOVING);
     assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReturned(0).getInodesList()));
     assertEquals(List.of("f6"), known());
   }

@@ -16,8 +16,8 @@ class NameRunsTest {
   private boolean lists(String path, long second) throws SkerryException {
     FileRef file = RemotePath.parse("/demo/" + path).reference();
     long nanos = Duration.ofSeconds(second).toNanos();
-    boolean lists = runs.instead(file, nanos).isPresent();
-    runs.found(file, nanos);
+    boolean lists = runs.instead(Asker.OWN, file, nanos).isPresent();
+    runs.found(Asker.OWN, file, nanos);
     return lists;
   }
 

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /// What programs will open next, by what they have listed and opened.
-final class Forecast {
+///
+/// @param <D> names a directory
+final class Forecast<D> {
   /// Of the listings that were used last; some 15 MB.
   static final int ENTRIES_MAX = 100_000;
 
@@ -17,7 +19,7 @@ final class Forecast {
   /// other out of the library's memory.
   private static final int ENTRIES_AHEAD = 8_000;
 
-  private final SequencedMap<Long, Listed> listings = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<D, Listed> listings = new LinkedHashMap<>(16, 0.75f, true);
   private final Pace files = new Pace();
   private final Pace directories = new Pace();
   private int entries;
@@ -34,14 +36,14 @@ final class Forecast {
   }
 
   /// A program begins to read a directory.
-  synchronized void listing(long directory) {
+  synchronized void listing(D directory) {
     Listed begun = new Listed(new Run(), new Run());
     Listed former = listings.put(directory, begun);
     grown(begun.size() - (former == null ? 0 : former.size()));
   }
 
   /// It is given an entry; nothing is noted without {@link #listing}.
-  synchronized void listed(long directory, String name, long inode, FileType type) {
+  synchronized void listed(D directory, String name, long inode, FileType type) {
     Listed listed = listings.get(directory);
     boolean opened = type == FileType.REGULAR || type == FileType.DIRECTORY;
     if (listed != null && opened && listed.size() < ENTRIES_MAX) {
@@ -60,7 +62,7 @@ final class Forecast {
   }
 
   /// A program opens an entry; answers which others of that type to ask for now.
-  synchronized List<Run.Entry> opens(long directory, long inode, FileType type, long nowNanos) {
+  synchronized List<Run.Entry> opens(D directory, long inode, FileType type, long nowNanos) {
     Listed listed = listings.get(directory);
     if (listed == null || !listed.of(type).reach(inode)) {
       return List.of();

@@ -12,78 +12,78 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Is told what programs list and open, and asks for what they will want next. Only for the user
-/// whose identity connects: for others the library keeps nothing.
+/// Is told what programs list and open, and asks for what they will want next.
 public final class Lookahead {
   private static final int LISTINGS_MAX = 2 * Pace.WIDTH_MAX;
 
   private final NodeTable nodes;
   private final EarlyOpens early;
-  private final Optional<FileSystem> own;
-  private final Forecast forecast = new Forecast();
+  private final boolean wanted;
+  private final Forecast<Directory> forecast = new Forecast<>();
 
-  /// Those that are on their way into the library's memory, by their paths.
-  private final Map<String, CompletableFuture<?>> listings = new ConcurrentHashMap<>();
+  /// Those that are on their way into the library's memory.
+  private final Map<Directory, CompletableFuture<?>> listings = new ConcurrentHashMap<>();
 
-  /// @param own empty: nothing is asked ahead
-  public Lookahead(NodeTable nodes, EarlyOpens early, Optional<FileSystem> own) {
+  /// As one user sees it: nothing is asked for him by what another one has listed.
+  private record Directory(FileSystem as, long inode) {}
+
+  /// @param wanted false: nothing is asked ahead
+  public Lookahead(NodeTable nodes, EarlyOpens early, boolean wanted) {
     this.nodes = nodes;
     this.early = early;
-    this.own = own;
-  }
-
-  private boolean serves(FileSystem as) {
-    return own.isPresent() && own.get() == as;
+    this.wanted = wanted;
   }
 
   /// A program reads a directory from its beginning.
   public void listing(FileSystem as, Node directory) throws SkerryException, FuseFailure {
-    if (serves(as) && as.kept().far(nodes.path(directory))) {
-      forecast.listing(directory.inode());
+    if (wanted && as.kept().far(nodes.path(directory))) {
+      forecast.listing(new Directory(as, directory.inode()));
     }
   }
 
   /// It is given an entry.
   public void listed(FileSystem as, Node directory, FileStatus entry) {
-    if (serves(as)) {
-      forecast.listed(directory.inode(), entry.name(), entry.inode(), entry.type());
+    if (wanted) {
+      forecast.listed(
+          new Directory(as, directory.inode()), entry.name(), entry.inode(), entry.type());
     }
   }
 
   /// Before a file or a directory is opened for reading. Waits for a listing that is on its way.
-  public void opens(FileSystem as, Node node) throws SkerryException, FuseFailure {
-    Optional<Node> parent = serves(as) ? nodes.parent(node) : Optional.empty();
+  public void opens(FileSystem as, Node node) throws SkerryException {
+    Optional<Node> parent = wanted ? nodes.parent(node) : Optional.empty();
     if (parent.isEmpty()) {
       return;
     }
     boolean directory = node.type() == FileType.DIRECTORY;
-    long above = parent.get().inode();
+    Directory above = new Directory(as, parent.get().inode());
     for (Run.Entry next : forecast.opens(above, node.inode(), node.type(), System.nanoTime())) {
       String path = nodes.path(parent.get(), next.name());
       if (directory) {
-        list(as, FileSystem.byNumber(path, next.inode()));
+        list(new Directory(as, next.inode()), FileSystem.byNumber(path, next.inode()));
       } else {
         early.begin(as, path, nodes.ofInode(next.inode()).map(Node::pagesVersion).orElse(0L));
       }
     }
     if (directory) {
-      Optional.ofNullable(listings.get(nodes.path(node))).ifPresent(CompletableFuture::join);
+      Optional.ofNullable(listings.get(new Directory(as, node.inode())))
+          .ifPresent(CompletableFuture::join);
     }
   }
 
-  private void list(FileSystem as, String path) {
+  private void list(Directory directory, String path) {
     CompletableFuture<Optional<Void>> done = EarlyOpens.promise();
-    if (listings.size() >= LISTINGS_MAX || listings.putIfAbsent(path, done) != null) {
+    if (listings.size() >= LISTINGS_MAX || listings.putIfAbsent(directory, done) != null) {
       return;
     }
     Runnable list =
         () -> {
           try {
-            var _ = as.list(path);
+            var _ = directory.as().list(path);
           } catch (SkerryException | IllegalStateException e) {
             // The program hears why if it gets there.
           } finally {
-            var _ = listings.remove(path);
+            var _ = listings.remove(directory);
             done.complete(Optional.empty());
           }
         };

@@ -17,7 +17,6 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -40,8 +39,7 @@ public final class MountedFiles implements RequestHandler {
     this.callers = callers;
     nodes = new NodeTable(root);
     EarlyOpens early = new EarlyOpens();
-    Lookahead ahead =
-        new Lookahead(nodes, early, Optional.of(skerry.files()).filter(_ -> lookahead));
+    Lookahead ahead = new Lookahead(nodes, early, lookahead);
     opened = new OpenedFiles(nodes, early, log);
     directories = new DirectoryOperations(changes, ahead);
     accounts = new Accounts(skerry.cluster());

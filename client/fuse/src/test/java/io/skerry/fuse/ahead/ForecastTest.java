@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ForecastTest {
   private static final long DIRECTORY = 1_000_000;
 
-  private final Forecast forecast = new Forecast();
+  private final Forecast<Long> forecast = new Forecast<>();
   private final List<Long> asked = new ArrayList<>();
   private FileType type = FileType.REGULAR;
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
