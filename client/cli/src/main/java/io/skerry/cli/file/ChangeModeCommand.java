@@ -49,11 +49,11 @@ public final class ChangeModeCommand implements Callable<Integer> {
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
     FileStatus start = files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW);
-    Tree.walk(
+    TreeChange.run(
         files,
         start,
-        recursive ? Integer.MAX_VALUE : 0,
-        (status, depth) -> {
+        recursive,
+        status -> {
           if (!status.isSymbolicLink()) {
             files.setMode(status.path(), change.apply(status.mode(), status.isDirectory()));
           }

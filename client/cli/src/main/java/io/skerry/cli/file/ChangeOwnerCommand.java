@@ -65,10 +65,10 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
     Links links = keepLinks || recursive ? Links.KEEP : Links.FOLLOW;
-    Tree.walk(
+    TreeChange.run(
         files,
         files.stat(path.path()),
-        recursive ? Integer.MAX_VALUE : 0,
-        (status, depth) -> files.setOwner(status.path(), user, group, links));
+        recursive,
+        status -> files.setOwner(status.path(), user, group, links));
   }
 }

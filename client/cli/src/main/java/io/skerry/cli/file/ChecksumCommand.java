@@ -1,6 +1,7 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.parallel.InOrder;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileReader;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  skerry checksum /demo/backup.tar", "  skerry checksum -r /demo/photos"})
 public final class ChecksumCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 256 * 1024;
+  private static final int FILES_AT_ONCE = 16;
 
   @Option(
       names = {"-r", "-R", "--recursive"},
@@ -56,25 +58,36 @@ public final class ChecksumCommand implements Callable<Integer> {
   }
 
   private void path(FileSystem files, RemotePath path) throws IOException {
-    if (recursive && files.stat(path.path()).isDirectory()) {
-      tree(files, path.path());
-    } else {
-      file(files, path.path());
-    }
-  }
-
-  private void tree(FileSystem files, String directory) throws IOException {
-    for (FileStatus entry : files.list(directory)) {
-      if (entry.isDirectory()) {
-        tree(files, entry.path());
-      } else if (entry.isRegular()) {
-        file(files, entry.path());
+    if (recursive) {
+      FileStatus start = files.stat(path.path());
+      if (start.isDirectory()) {
+        tree(files, start);
+        return;
       }
     }
+    tell(path.path(), digest(files, path.path()));
   }
 
-  private void file(FileSystem files, String path) throws IOException {
+  private void tree(FileSystem files, FileStatus start) throws IOException {
+    try (InOrder digests = new InOrder(FILES_AT_ONCE)) {
+      Tree.read(
+          files,
+          start,
+          Integer.MAX_VALUE,
+          (entry, depth) -> {
+            if (entry.isRegular()) {
+              digests.add(() -> read(files, entry.path()));
+            }
+          });
+    }
+  }
+
+  private InOrder.Use read(FileSystem files, String path) throws IOException {
     String digest = digest(files, path);
+    return () -> tell(path, digest);
+  }
+
+  private void tell(String path, String digest) {
     if (json) {
       found.add(Json.object("path", path, "sha256", digest));
     } else {

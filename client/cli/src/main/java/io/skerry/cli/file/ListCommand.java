@@ -1,9 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.parallel.InOrder;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
@@ -31,6 +33,9 @@ import picocli.CommandLine.Parameters;
       "  skerry ls --json /demo"
     })
 public final class ListCommand implements Callable<Integer> {
+  /// First pages, on each level of a tree.
+  private static final int PAGES_AHEAD = 8;
+
   @Option(
       names = {"-l", "--long"},
       description = "Mode, links, owner, group, size, time, name.")
@@ -140,13 +145,17 @@ public final class ListCommand implements Callable<Integer> {
     order(visible);
     print(visible, visible.stream().map(FileStatus::name).toList());
     if (recursive) {
-      for (FileStatus entry : visible) {
-        if (entry.isDirectory()) {
-          RemotePath below = path.child(entry.name());
-          directory(files, below, files.list(below.path()).toList());
+      try (InOrder below = new InOrder(PAGES_AHEAD)) {
+        for (FileStatus entry : visible.stream().filter(FileStatus::isDirectory).toList()) {
+          below.add(() -> begin(files, path.child(entry.name())));
         }
       }
     }
+  }
+
+  private InOrder.Use begin(FileSystem files, RemotePath path) throws IOException {
+    DirectoryListing listing = files.list(path.path());
+    return () -> directory(files, path, listing.toList());
   }
 
   private void order(List<FileStatus> entries) {

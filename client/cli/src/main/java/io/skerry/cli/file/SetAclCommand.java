@@ -78,11 +78,11 @@ public final class SetAclCommand implements Callable<Integer> {
   private void change(
       FileSystem files, RemotePath path, List<AclText.Wish> wanted, List<AclText.Wish> unwanted)
       throws IOException {
-    Tree.walk(
+    TreeChange.run(
         files,
         files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW),
-        recursive ? Integer.MAX_VALUE : 0,
-        (status, depth) -> {
+        recursive,
+        status -> {
           if (!status.isSymbolicLink()) {
             change(files, status.path(), status.isDirectory(), new Wishes(wanted, unwanted));
           }

@@ -15,27 +15,15 @@ final class Tree {
 
   private Tree() {}
 
-  /// Visits the start and everything below it; symbolic links are not followed. A directory is
-  /// listed after its visit.
+  /// Visits the start and everything below it; symbolic links are not followed. Directories are
+  /// listed ahead of the visitor, who must change nothing.
   ///
   /// @param depthMax levels below the start
-  static void walk(FileSystem files, FileStatus start, int depthMax, Visitor visitor)
-      throws IOException {
-    begin(files, start, depthMax, 1, visitor);
-  }
-
-  /// The same for visitors that change nothing: directories are listed ahead of them.
   static void read(FileSystem files, FileStatus start, int depthMax, Visitor visitor)
-      throws IOException {
-    begin(files, start, depthMax, depthMax, visitor);
-  }
-
-  private static void begin(
-      FileSystem files, FileStatus start, int depthMax, int levelsAhead, Visitor visitor)
       throws IOException {
     visitor.visit(start, 0);
     if (start.isDirectory() && depthMax > 0) {
-      visit(files.walk(start.path(), levelsAhead, /* located= */ false), 1, depthMax, visitor);
+      visit(files.walk(start.path(), depthMax, /* located= */ false), 1, depthMax, visitor);
     }
   }
 

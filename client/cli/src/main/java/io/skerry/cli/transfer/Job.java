@@ -1,6 +1,7 @@
 package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Reason;
+import io.skerry.cli.parallel.Descents;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;

@@ -1,19 +1,19 @@
-package io.skerry.cli.transfer;
+package io.skerry.cli.parallel;
 
 import java.util.concurrent.Semaphore;
 
 /// Goes into several directories at a time, since making or listing one takes a round trip.
-final class Descents {
+public final class Descents {
   private final int helpers;
   private final Semaphore free;
 
-  Descents(int helpers) {
+  public Descents(int helpers) {
     this.helpers = helpers;
     this.free = new Semaphore(helpers);
   }
 
   /// Beside the caller if a helper is free, and otherwise here and now: nothing is ever queued.
-  void run(Runnable descent) {
+  public void run(Runnable descent) {
     if (!free.tryAcquire()) {
       descent.run();
       return;
@@ -32,7 +32,7 @@ final class Descents {
   }
 
   /// Returns when all have ended, also those that others have begun.
-  void drain() throws InterruptedException {
+  public void drain() throws InterruptedException {
     free.acquire(helpers);
     free.release(helpers);
   }

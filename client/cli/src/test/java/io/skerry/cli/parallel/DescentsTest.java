@@ -1,4 +1,4 @@
-package io.skerry.cli.transfer;
+package io.skerry.cli.parallel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
