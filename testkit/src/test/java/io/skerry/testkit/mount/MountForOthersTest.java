@@ -180,6 +180,10 @@ class MountForOthersTest {
     assertEquals("", run(folder, STRANGER, GROUP + ",47300", write));
     assertEquals("ours", run(folder, STRANGER + 1, "47300," + GROUP, "cat shared"));
     refused("Permission denied", run(folder, STRANGER + 1, "47300", "cat shared"));
+    for (String lineEnd : List.of("\\r", "\\n")) {
+      String posing = "printf '" + lineEnd + "Groups: " + GROUP + "' > /proc/self/comm";
+      refused("Permission denied", run(folder, STRANGER + 1, "", posing + " && read x < shared"));
+    }
     refused("Operation not permitted", run(folder, STRANGER, "", "chgrp 47300 shared"));
   }
 

@@ -9,7 +9,9 @@ import java.util.List;
 
 /// The supplementary groups of processes, which requests do not carry.
 public final class ProcessGroups {
-  private static final String LABEL = "Groups:";
+  /// A process chooses its name, which stands above. The kernel escapes a line feed in it, but no
+  /// carriage return: nothing else may count as the end of a line.
+  private static final String LABEL = "\nGroups:";
 
   private ProcessGroups() {}
 
@@ -28,11 +30,13 @@ public final class ProcessGroups {
 
   /// @param status text of such a file
   static List<Integer> parse(String status) {
-    return status
-        .lines()
-        .filter(line -> line.startsWith(LABEL))
-        .flatMap(line -> Arrays.stream(line.substring(LABEL.length()).strip().split("\\s+")))
-        .filter(word -> word.matches("\\d{1,10}"))
+    int label = status.indexOf(LABEL);
+    if (label < 0) {
+      return List.of();
+    }
+    int from = label + LABEL.length();
+    return Arrays.stream(status.substring(from, status.indexOf('\n', from)).strip().split(" "))
+        .filter(word -> !word.isEmpty())
         .map(Long::parseLong)
         .filter(gid -> gid <= Integer.MAX_VALUE)
         .map(Long::intValue)

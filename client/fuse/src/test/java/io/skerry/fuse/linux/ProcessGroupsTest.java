@@ -14,6 +14,11 @@ class ProcessGroupsTest {
   }
 
   @Test
+  void aProcessGetsNoneByItsName() {
+    assertEquals(List.of(4), ProcessGroups.parse("Name:\t\rGroups: 27\nGroups:\t4 \n"));
+  }
+
+  @Test
   void aProcessThatIsGoneHasNone() {
     assertEquals(List.of(), ProcessGroups.of(0));
     assertEquals(List.of(), ProcessGroups.of(Integer.MAX_VALUE));
