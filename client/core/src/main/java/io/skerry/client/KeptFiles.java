@@ -30,10 +30,11 @@ public final class KeptFiles {
   ///
   /// @param current whether opening its path at this moment would be allowed and give the same.
   ///   Never true after 2.5 s
-  public record OpenedAhead(FileReader reader, BooleanSupplier current) {}
+  /// @param forget frees the memory that it takes to tell that
+  public record OpenedAhead(FileReader reader, BooleanSupplier current, Runnable forget) {}
 
-  /// Whether asking ahead pays: the leader of the path's namespace is 5 ms away or more. Known
-  /// after about a second of use.
+  /// Whether asking ahead pays: the leader of the path's namespace is 5 to 280 ms away. Known after
+  /// about a second of use.
   public boolean far(String path) throws SkerryException {
     return calls.far(FileSystem.settable(path));
   }
@@ -51,6 +52,8 @@ public final class KeptFiles {
       return Optional.empty();
     }
     ContentReader reader = ContentReader.opened(data, file, opened.get().reply(), /* held= */ true);
-    return Optional.of(new OpenedAhead(new FileReader(reader, locks), opened.get().current()));
+    return Optional.of(
+        new OpenedAhead(
+            new FileReader(reader, locks), opened.get().current(), opened.get().forget()));
   }
 }

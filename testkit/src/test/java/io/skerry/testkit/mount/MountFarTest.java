@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClientConfig;
+import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes;
+import io.skerry.client.FileWriter;
 import io.skerry.client.KeptFiles;
 import io.skerry.client.LeaderHints;
 import io.skerry.client.NamespaceSpec;
@@ -84,7 +87,7 @@ class MountFarTest {
   }
 
   private Path filled(String name, IntUnaryOperator size) throws IOException {
-    alice.files().makeDirectory("/far/" + name, 0755);
+    alice.files().makeDirectories("/far/" + name, 0755);
     for (int i = 0; i < FILES; i++) {
       Contents.write(
           alice.files(), "/far/" + name + "/" + name(i), Contents.of(i, size.applyAsInt(i)));
@@ -102,7 +105,7 @@ class MountFarTest {
 
   private static void list(Path folder) throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
-      assertEquals(FILES, entries.count());
+      assertTrue(entries.count() >= FILES);
     }
   }
 
@@ -129,7 +132,11 @@ class MountFarTest {
   void whatWasOpenedAheadIsUsedUnlessItHasChanged() throws IOException {
     Path folder = filled("changing", _ -> SMALL);
     awaitUsed(folder);
-    var _ = readsAhead(folder);
+    eventually(
+        () -> {
+          read(folder, FILES / 2, FILES, _ -> SMALL); // what is left of the last attempt
+          return readsAhead(folder);
+        });
 
     Contents.overwrite(alice.files(), "/far/changing/10", Contents.of(99, SMALL));
     alice.files().setMode("/far/changing/11", 0600);
@@ -139,6 +146,17 @@ class MountFarTest {
         AccessDeniedException.class, () -> Files.newInputStream(folder.resolve("11")).close());
     assertArrayEquals(Contents.of(99, SMALL), Files.readAllBytes(folder.resolve("10")));
     assertArrayEquals(Contents.of(19, SMALL), Files.readAllBytes(folder.resolve("12")));
+  }
+
+  @Test
+  void aWriterCanStillGiveUpHisNewFile() throws IOException {
+    alice.files().makeDirectory("/far/given-up", 0755);
+    FileWriter writer = alice.files().create("/far/given-up/05-new", CreateOptions.defaults());
+    Path folder = filled("given-up", _ -> SMALL);
+    assertTrue(Files.exists(folder.resolve("05-new")));
+    awaitUsed(folder);
+    writer.abort();
+    assertFalse(Files.exists(folder.resolve("05-new")));
   }
 
   @Test

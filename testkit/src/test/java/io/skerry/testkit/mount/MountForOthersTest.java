@@ -201,6 +201,22 @@ class MountForOthersTest {
   }
 
   @Test
+  void whatOneWasToldTheKernelShowsToNoOther() throws Exception {
+    allow(new IdRange(STRANGER, STRANGER));
+    String folder = mount("bob").toString();
+    Process looking =
+        start(
+            directory,
+            STRANGER,
+            "",
+            "for i in $(seq 60); do test -d " + folder + " || exit; sleep 0.05; done");
+    while (looking.isAlive()) {
+      refused("Operation not permitted", run(directory, STRANGER + 1, "", "stat -c %s " + folder));
+    }
+    assertEquals("", ended(looking, "looking"));
+  }
+
+  @Test
   void anAdministratorsMountLeavesItsPowerToRootAlone() throws Exception {
     Path folder = mount("admin");
     assertEquals("", run(folder, alicesNumber, "", "umask 077; echo hers > private"));

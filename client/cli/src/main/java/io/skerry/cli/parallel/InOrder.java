@@ -46,7 +46,7 @@ public final class InOrder implements AutoCloseable {
   private void useOldest() throws IOException {
     try {
       Outcomes.await(fetching.removeFirst()).run();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       fetching.forEach(task -> task.cancel(true));
       fetching.clear();
       throw e;

@@ -1,7 +1,7 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
-import io.skerry.client.metadata.Asker.Key;
+import io.skerry.client.metadata.Asker.AnswerKey;
 import io.skerry.client.metadata.KeptAnswers.Kept;
 import io.skerry.client.metadata.KeptAnswers.Term;
 import io.skerry.proto.rpc.Delegated;
@@ -65,7 +65,7 @@ final class AnswerCache {
   /// A question that is being asked. What is asked back meanwhile may be older than its answer, or
   /// newer: nobody knows, so the answer is not kept.
   static final class Question {
-    private final Key key;
+    private final AnswerKey key;
     private final long lease;
     private final long askedNanos;
 
@@ -74,7 +74,7 @@ final class AnswerCache {
 
     private boolean changedMeanwhile;
 
-    private Question(Key key, long lease, long askedNanos) {
+    private Question(AnswerKey key, long lease, long askedNanos) {
       this.key = key;
       this.lease = lease;
       this.askedNanos = askedNanos;
@@ -89,7 +89,7 @@ final class AnswerCache {
       return false;
     }
 
-    private Key keyOf(Message other) {
+    private AnswerKey keyOf(Message other) {
       return key.asker().key(other);
     }
 
@@ -102,7 +102,7 @@ final class AnswerCache {
   /// The answer, if there is one that is certainly right at this moment, or not too old.
   ///
   /// @param place another question whose answer would do
-  Optional<Message> find(Key key, Optional<Message> place) {
+  Optional<Message> find(AnswerKey key, Optional<Message> place) {
     Optional<Message> found = find(key).or(() -> place.map(key.asker()::key).flatMap(this::find));
     if (found.isEmpty()
         && key.question() instanceof StatRequest stat
@@ -114,7 +114,7 @@ final class AnswerCache {
   }
 
   /// The same without being counted.
-  Optional<Message> find(Key key) {
+  Optional<Message> find(AnswerKey key) {
     return answers.get(key).filter(this::usable).map(Kept::answer);
   }
 
@@ -130,7 +130,7 @@ final class AnswerCache {
   }
 
   /// How long this answer is certainly right, unless it is asked back before.
-  synchronized long keptUntilNanos(Key key, Message answer) {
+  synchronized long keptUntilNanos(AnswerKey key, Message answer) {
     long now = nanoClock.getAsLong();
     Optional<Kept> kept =
         answers.get(key).filter(it -> it.answer().equals(answer) && lease.covers(it, now));
@@ -142,7 +142,7 @@ final class AnswerCache {
   }
 
   /// Before a question is sent; {@link #answered} or {@link #failed} must follow.
-  synchronized Question ask(Key key) {
+  synchronized Question ask(AnswerKey key) {
     Question question = new Question(key, lease.number(), nanoClock.getAsLong());
     if (lease.number() != 0 || stalenessNanos != 0) {
       open.add(question);
@@ -207,6 +207,10 @@ final class AnswerCache {
     return holds ? delegated.get() : Delegated.getDefaultInstance();
   }
 
+  synchronized void forget(AnswerKey key) {
+    answers.get(key).ifPresent(answers::remove);
+  }
+
   /// What has gone since this was called last, by grants.
   synchronized List<Delegated> takeForgotten() {
     return told(answers.marks().takeForgotten());
@@ -246,7 +250,7 @@ final class AnswerCache {
     if (kind != OwnChange.Kind.ATTRIBUTES) {
       path.parent().numbered().ifPresent(touched::add);
     }
-    Optional<Key> beside =
+    Optional<AnswerKey> beside =
         kind == OwnChange.Kind.ADDING ? asker.siblings(path.reference()) : Optional.empty();
     synchronized (this) {
       Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease.number());
@@ -303,7 +307,7 @@ final class AnswerCache {
   }
 
   /// Never by their age: what this client has made since is noted only while they are delegated.
-  private Optional<Siblings> siblings(Optional<Key> question, long now) {
+  private Optional<Siblings> siblings(Optional<AnswerKey> question, long now) {
     return question
         .flatMap(answers::get)
         .filter(kept -> lease.covers(kept, now) && kept.term().freshUntilNanos() - now > 0)

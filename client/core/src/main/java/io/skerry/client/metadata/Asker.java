@@ -13,14 +13,14 @@ record Asker(Optional<Behalf> behalf) {
   static final Asker OWN = new Asker(Optional.empty());
 
   /// What an answer is kept under.
-  record Key(Asker asker, Message question) {
+  record AnswerKey(Asker asker, Message question) {
     int topic() {
       return Questions.topic(question) + asker.number();
     }
   }
 
-  Key key(Message question) {
-    return new Key(this, question);
+  AnswerKey key(Message question) {
+    return new AnswerKey(this, question);
   }
 
   /// Of his usual questions about a file. Each user has his own, since a topic holds few answers.
@@ -29,7 +29,7 @@ record Asker(Optional<Behalf> behalf) {
   }
 
   /// Under what he knows the names beside a file.
-  Optional<Key> siblings(FileRef file) {
+  Optional<AnswerKey> siblings(FileRef file) {
     return Questions.siblings(file).map(this::key);
   }
 

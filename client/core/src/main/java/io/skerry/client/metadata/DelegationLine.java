@@ -235,7 +235,7 @@ final class DelegationLine {
     }
 
     private synchronized void renewed(long clock) {
-      trips.took(heardNanos - clock);
+      trips.took(heardNanos - clock, usableNanos);
       cache.renewed(lease, clock + usableNanos);
     }
 

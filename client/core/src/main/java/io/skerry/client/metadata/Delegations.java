@@ -138,9 +138,14 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// Whether answers about a namespace are being delegated from far away.
-  boolean far(String name) {
+  boolean far(String name, Asker asker) {
     Scope scope = scopes.get(name);
-    return scope != null && scope.line().far();
+    return scope != null && scope.line().far() && nearServer(name, asker).isEmpty();
+  }
+
+  /// An answer will not be needed again.
+  void forget(String name, Asker asker, Message question) {
+    Optional.ofNullable(scopes.get(name)).ifPresent(it -> it.cache().forget(asker.key(question)));
   }
 
   private <Q extends Message, R extends Message> Optional<Message> askNear(

@@ -1,7 +1,7 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
-import io.skerry.client.metadata.Asker.Key;
+import io.skerry.client.metadata.Asker.AnswerKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +33,7 @@ final class KeptAnswers {
 
   private final long bytesMax;
 
-  /// By [Key#topic]; the lists are immutable.
+  /// By [AnswerKey#topic]; the lists are immutable.
   private final Map<Integer, List<Kept>> byTopic = new ConcurrentHashMap<>();
 
   private final Set<Kept> byAge = new LinkedHashSet<>();
@@ -51,7 +51,7 @@ final class KeptAnswers {
 
   /// One answer; equal to itself only.
   static final class Kept {
-    private final Key key;
+    private final AnswerKey key;
     private final int topic;
     private final Message answer;
     private final Term term;
@@ -61,7 +61,7 @@ final class KeptAnswers {
     /// Without a lock: a use that is missed costs one question.
     private boolean used;
 
-    private Kept(Key key, Message answer, Term term, int marks) {
+    private Kept(AnswerKey key, Message answer, Term term, int marks) {
       this.key = key;
       this.topic = key.topic();
       this.answer = answer;
@@ -91,7 +91,7 @@ final class KeptAnswers {
     }
   }
 
-  Optional<Kept> get(Key key) {
+  Optional<Kept> get(AnswerKey key) {
     for (Kept kept : about(key.topic())) {
       if (kept.key.equals(key)) {
         if (!kept.used) {
@@ -111,7 +111,7 @@ final class KeptAnswers {
   /// Keeps an answer in place of the last one, unless it is too large.
   ///
   /// @param on marks that it hangs on; none if it is not delegated
-  void put(Key key, Message answer, List<Long> on, Term term) {
+  void put(AnswerKey key, Message answer, List<Long> on, Term term) {
     get(key).ifPresent(this::remove);
     Kept kept = new Kept(key, answer, term, on.size());
     if (kept.bytes + MARK_BYTES * on.size() > bytesMax / SHARE_MAX) {

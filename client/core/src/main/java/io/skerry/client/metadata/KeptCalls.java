@@ -26,10 +26,10 @@ public final class KeptCalls {
   /// A file that the service holds.
   ///
   /// @param current whether the service would answer the same at this moment
-  public record Opened(OpenFileReply reply, BooleanSupplier current) {}
+  public record Opened(OpenFileReply reply, BooleanSupplier current, Runnable forget) {}
 
   public boolean far(RemotePath path) {
-    return memory.filter(kept -> kept.far(path.namespace())).isPresent();
+    return memory.filter(kept -> kept.far(path.namespace(), asker)).isPresent();
   }
 
   /// Only what is delegated, never an answer of some age.
@@ -60,7 +60,10 @@ public final class KeptCalls {
           OpenFileRequest.newBuilder().setFile(path.reference()).setSession(session).build();
       OpenFileReply reply = memory.get().askAnew(path.namespace(), asker, Cacheable.OPEN, request);
       return Optional.of(
-          new Opened(reply, () -> untilNanos(path, request, reply) - System.nanoTime() > 0));
+          new Opened(
+              reply,
+              () -> untilNanos(path, request, reply) - System.nanoTime() > 0,
+              () -> memory.get().forget(path.namespace(), asker, request)));
     } catch (CallFailedException e) {
       throw e.about(path.toString());
     }

@@ -1,6 +1,6 @@
 package io.skerry.client.metadata;
 
-import io.skerry.client.metadata.Asker.Key;
+import io.skerry.client.metadata.Asker.AnswerKey;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.types.Name;
@@ -22,14 +22,14 @@ final class NameRuns {
 
   private static final int DIRECTORIES_MAX = 1_024;
 
-  private final Map<Key, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<AnswerKey, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param name that was found; empty if the directory was listed
   private record Seen(long nanos, Optional<Name> name) {}
 
   /// The service has found a file at rest under this name.
   synchronized void found(Asker asker, FileRef file, long nowNanos) {
-    Key directory = asker.key(Questions.directory(file));
+    AnswerKey directory = asker.key(Questions.directory(file));
     Seen last = seen.get(directory);
     if (last == null || last.name().isPresent() || nowNanos - last.nanos() >= PAUSE_NANOS) {
       seen.put(directory, new Seen(nowNanos, Optional.of(Questions.name(file))));
@@ -41,7 +41,7 @@ final class NameRuns {
 
   /// What to ask for in place of a name that is not known, if it follows another one.
   synchronized Optional<ListRequest> instead(Asker asker, FileRef file, long nowNanos) {
-    Key directory = asker.key(Questions.directory(file));
+    AnswerKey directory = asker.key(Questions.directory(file));
     Seen last = seen.get(directory);
     if (last == null
         || nowNanos - last.nanos() >= RUN_NANOS

@@ -16,22 +16,24 @@ final class RoundTrips {
   private final long[] samples = new long[SAMPLES];
   private int next;
   private volatile long leastNanos;
+  private volatile boolean far;
 
-  synchronized void took(long nanos) {
+  /// @param usableNanos for how long a renewal counts, from when it is sent
+  synchronized void took(long nanos, long usableNanos) {
     samples[next] = nanos;
     next = (next + 1) % SAMPLES;
     leastNanos = Arrays.stream(samples).min().orElseThrow();
+    far = leastNanos >= FAR_NANOS && leastNanos + PAUSE_NANOS_MIN <= usableNanos;
   }
 
-  /// False until there are enough samples.
+  /// Whether asking ahead pays. Not before there are enough samples, nor so far away that the lease
+  /// has gaps: the answers would be asked for twice.
   boolean far() {
-    return leastNanos >= FAR_NANOS;
+    return far;
   }
 
   /// Between renewals: half of what is left of one when its answer has come, so that the next is
   /// there in time. Where nothing is left, haste is of no use.
-  ///
-  /// @param usableNanos for how long a renewal counts, from when it is sent
   long pauseNanos(long usableNanos) {
     long left = usableNanos - leastNanos;
     return Math.max(PAUSE_NANOS_MIN, (left > 0 ? left : usableNanos) / 2);

@@ -1,6 +1,6 @@
 package io.skerry.client.metadata;
 
-import io.skerry.client.metadata.Asker.Key;
+import io.skerry.client.metadata.Asker.AnswerKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -12,17 +12,17 @@ final class SiblingsPace {
   private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
   private static final int DIRECTORIES_MAX = 1_024;
 
-  private final Map<Key, Asked> asked = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<AnswerKey, Asked> asked = new LinkedHashMap<>(16, 0.75f, true);
 
   private record Asked(long nanos, long pauseNanos) {}
 
-  synchronized boolean due(Key directory, long nowNanos) {
+  synchronized boolean due(AnswerKey directory, long nowNanos) {
     Asked last = asked.get(directory);
     return last == null || nowNanos - last.nanos() >= last.pauseNanos();
   }
 
   /// They were asked for, and the service has looked, since a name was missing.
-  synchronized void listed(Key directory, long nowNanos) {
+  synchronized void listed(AnswerKey directory, long nowNanos) {
     Asked last = asked.get(directory);
     long pause =
         last != null && nowNanos - last.nanos() < 2 * PAUSE_NANOS_MAX

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.skerry.client.metadata.Asker.Key;
+import io.skerry.client.metadata.Asker.AnswerKey;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
@@ -29,7 +29,7 @@ class AnswerCacheTest {
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
   private final AnswerCache cache = new AnswerCache(BYTES_MAX, Duration.ZERO, () -> now);
 
-  private static Key question(String name) {
+  private static AnswerKey question(String name) {
     return OWN.key(StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build());
   }
 
@@ -55,11 +55,11 @@ class AnswerCacheTest {
     cache.answered(asked, answer(inode), on(grant, 1L, inode), LIFE);
   }
 
-  private Optional<Message> found(Key question) {
+  private Optional<Message> found(AnswerKey question) {
     return cache.find(question, Optional.empty());
   }
 
-  private static Key questionOf(int uid, int gid, Integer... groups) {
+  private static AnswerKey questionOf(int uid, int gid, Integer... groups) {
     return new Asker(Optional.of(new Behalf(uid, gid, List.of(groups))))
         .key(question("a").question());
   }
@@ -73,7 +73,7 @@ class AnswerCacheTest {
     for (int uid = 1; uid <= 100; uid++) {
       assertEquals(Optional.of(answer(uid)), found(questionOf(uid, 7, 8)));
     }
-    for (Key other :
+    for (AnswerKey other :
         List.of(question("a"), questionOf(101, 7, 8), questionOf(1, 7), questionOf(1, 9, 8))) {
       assertEquals(Optional.empty(), found(other));
     }

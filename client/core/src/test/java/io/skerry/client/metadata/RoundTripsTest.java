@@ -14,7 +14,7 @@ class RoundTripsTest {
 
   private void took(int times, long millis) {
     for (int i = 0; i < times; i++) {
-      trips.took(millis * MILLI);
+      trips.took(millis * MILLI, USABLE);
     }
   }
 
@@ -41,6 +41,7 @@ class RoundTripsTest {
   void nobodyHurriesWhoIsNearOrTooFar() {
     assertEquals(USABLE / 2, trips.pauseNanos(USABLE));
     took(RoundTrips.SAMPLES, 300);
+    assertFalse(trips.far(), "nothing that is asked ahead could be used");
     assertEquals(USABLE / 2, trips.pauseNanos(USABLE));
   }
 }

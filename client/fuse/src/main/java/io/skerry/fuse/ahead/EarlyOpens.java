@@ -3,13 +3,16 @@ package io.skerry.fuse.ahead;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.KeptFiles.OpenedAhead;
+import io.skerry.client.KeptStatus;
 import io.skerry.client.SkerryException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Files that are opened, and read if they are small, before a program asks for them. One is given
 /// out only while the service vouches that opening it now would give the same. Whatever fails here
@@ -21,73 +24,91 @@ public final class EarlyOpens {
   private static final int BYTES_MAX = 32 << 20;
   private static final int FILES_MAX = 256;
 
-  /// Nobody waits for one any longer, and nothing is left of it then.
+  /// Nobody waits longer for an answer, and no answer for its program.
   private static final long LIFE_SECONDS = 4;
 
-  private final Map<FileAt, CompletableFuture<Optional<OpenedAhead>>> waiting =
-      new ConcurrentHashMap<>();
-  private final Map<FileReader, CompletableFuture<Optional<byte[]>>> contents =
-      new ConcurrentHashMap<>();
+  private final Map<FileAt, Early> waiting = new ConcurrentHashMap<>();
+  private final Map<FileReader, Early> opened = new ConcurrentHashMap<>();
   private final Semaphore files = new Semaphore(FILES_MAX);
   private final Semaphore bytes = new Semaphore(BYTES_MAX);
+
+  /// One answer stays in the library's memory. Or that would give back what all opens hang on, and
+  /// so make void those that are on their way.
+  private final AtomicReference<Runnable> forgetLast = new AtomicReference<>(() -> {});
 
   /// A path as somebody may use it.
   private record FileAt(FileSystem as, String path) {}
 
-  /// Does nothing if too many are waiting.
+  /// Has a thread of its own until it is done with. Who takes it from those that wait closes it.
+  private record Early(
+      CompletableFuture<Optional<OpenedAhead>> open,
+      CompletableFuture<Optional<byte[]>> content,
+      CompletableFuture<Boolean> done) {}
+
+  /// Does nothing if there are too many.
   ///
   /// @param known version of the content that need not be read
   void begin(FileSystem as, String path, long known) {
-    if (!files.tryAcquire()) {
-      return;
-    }
-    FileAt file = new FileAt(as, path);
-    CompletableFuture<Optional<OpenedAhead>> open = promise();
-    if (waiting.putIfAbsent(file, open) != null) {
-      files.release();
-      return;
-    }
-    Thread.ofVirtual().name("open-ahead").start(() -> open(file, known, open));
-  }
-
-  private void open(FileAt file, long known, CompletableFuture<Optional<OpenedAhead>> open) {
-    Optional<OpenedAhead> opened = Optional.empty();
-    try {
-      var _ = file.as().find(file.path()); // the kernel will, and a listing is not kept for ever
-      opened = file.as().kept().openAhead(file.path());
-      opened
-          .map(OpenedAhead::reader)
-          .filter(it -> it.status().version() != known)
-          .ifPresent(this::read);
-    } catch (SkerryException | IllegalStateException e) {
-      // Or the mount is ending.
-    } finally {
-      if (!open.complete(opened)) {
-        opened.ifPresent(this::close);
+    if (files.tryAcquire()) {
+      FileAt file = new FileAt(as, path);
+      Early early = new Early(promise(), promise(), new CompletableFuture<>());
+      if (waiting.putIfAbsent(file, early) == null) {
+        Thread.ofVirtual().name("open-ahead").start(() -> live(file, known, early));
+      } else {
+        files.release();
       }
-      afterLife(
-          () -> {
-            if (waiting.remove(file, open)) {
-              files.release();
-              open.join().ifPresent(this::close);
-            }
-          });
     }
   }
 
-  private void read(FileReader reader) {
-    if (reader.size() <= FILE_BYTES_MAX && bytes.tryAcquire((int) reader.size())) {
-      CompletableFuture<Optional<byte[]>> content = promise();
-      contents.put(reader, content);
-      Thread.ofVirtual().name("read-ahead").start(() -> content.complete(all(reader)));
-      afterLife(() -> forget(reader));
-    }
-  }
-
-  private static Optional<byte[]> all(FileReader reader) {
+  private void live(FileAt file, long known, Early early) {
+    Optional<OpenedAhead> ahead = Optional.empty();
+    boolean offered = false;
     try {
-      byte[] content = new byte[(int) reader.size()];
-      reader.read(0, content, 0, content.length);
+      ahead = open(file);
+      ahead.ifPresent(it -> opened.put(it.reader(), early));
+      offered = early.open().complete(ahead);
+      if (offered && ahead.filter(it -> it.current().getAsBoolean()).isPresent()) {
+        keep(ahead.get().reader(), known, early);
+      }
+    } finally {
+      early.content().complete(Optional.empty());
+      if (waiting.remove(file, early) || !offered) {
+        ahead.ifPresent(it -> it.reader().close());
+      }
+      ahead.ifPresent(it -> opened.remove(it.reader()));
+      ahead.ifPresent(it -> Objects.requireNonNull(forgetLast.getAndSet(it.forget())).run());
+      files.release();
+    }
+  }
+
+  /// Not what is being changed, nor what is empty: a writer that gives up his new file leaves it
+  /// behind if anybody has opened it.
+  private static Optional<OpenedAhead> open(FileAt file) {
+    try {
+      KeptStatus found = file.as().find(file.path());
+      return found.untilNanos() - System.nanoTime() > 0 && found.status().size() > 0
+          ? file.as().kept().openAhead(file.path())
+          : Optional.empty();
+    } catch (SkerryException | IllegalStateException e) {
+      return Optional.empty(); // or the mount is ending
+    }
+  }
+
+  private void keep(FileReader reader, long known, Early early) {
+    boolean wanted = reader.status().version() != known && reader.size() <= FILE_BYTES_MAX;
+    int size = wanted && bytes.tryAcquire((int) reader.size()) ? (int) reader.size() : 0;
+    try {
+      early.content().complete(size == 0 ? Optional.empty() : read(reader, size));
+      early.done().completeOnTimeout(true, LIFE_SECONDS, TimeUnit.SECONDS).join();
+    } finally {
+      bytes.release(size);
+    }
+  }
+
+  private static Optional<byte[]> read(FileReader reader, int size) {
+    try {
+      byte[] content = new byte[size];
+      reader.read(0, content, 0, size);
       return Optional.of(content);
     } catch (SkerryException | IllegalStateException e) {
       return Optional.empty();
@@ -100,38 +121,27 @@ public final class EarlyOpens {
         .completeOnTimeout(Optional.empty(), LIFE_SECONDS, TimeUnit.SECONDS);
   }
 
-  private static void afterLife(Runnable task) {
-    CompletableFuture.delayedExecutor(LIFE_SECONDS, TimeUnit.SECONDS).execute(task);
-  }
-
   /// As {@link FileSystem#openHeld}.
   public FileReader openHeld(FileSystem as, String path) throws SkerryException {
-    CompletableFuture<Optional<OpenedAhead>> open = waiting.remove(new FileAt(as, path));
-    if (open != null) {
-      Optional<OpenedAhead> opened = open.join();
-      files.release();
-      if (opened.isPresent() && opened.get().current().getAsBoolean()) {
-        return opened.get().reader();
+    Early early = waiting.remove(new FileAt(as, path));
+    if (early != null) {
+      Optional<OpenedAhead> ahead = early.open().join();
+      if (ahead.isPresent() && ahead.get().current().getAsBoolean()) {
+        return ahead.get().reader();
       }
-      opened.ifPresent(this::close);
+      ahead.ifPresent(it -> it.reader().close());
+      early.done().complete(true);
     }
     return as.openHeld(path);
   }
 
   /// All bytes of an open file, if they are being read ahead.
   public Optional<byte[]> content(FileReader reader) {
-    return Optional.ofNullable(contents.get(reader)).flatMap(CompletableFuture::join);
+    return Optional.ofNullable(opened.get(reader)).flatMap(early -> early.content().join());
   }
 
   /// They are needed no more.
   public void forget(FileReader reader) {
-    if (contents.remove(reader) != null) {
-      bytes.release((int) reader.size());
-    }
-  }
-
-  private void close(OpenedAhead opened) {
-    opened.reader().close();
-    forget(opened.reader());
+    Optional.ofNullable(opened.get(reader)).ifPresent(early -> early.done().complete(true));
   }
 }

@@ -63,6 +63,11 @@ public final class Callers {
     return new Callers(skerry.files(), Optional.of(new Everybody(mounter, superuser)));
   }
 
+  /// Whether they are those of the user whose identity connects.
+  boolean own(FileSystem files) {
+    return files == own;
+  }
+
   /// The files for the caller of a request.
   FileSystem files(RequestHeader header) {
     if (everybody.isEmpty()) {

@@ -49,7 +49,8 @@ public final class MountedFiles implements RequestHandler {
   }
 
   private Face face(FileSystem files, long moment) {
-    return Face.of(new Surface(files, nodes, opened, moment), accounts, contents);
+    return Face.of(
+        new Surface(files, callers.own(files), nodes, opened, moment), accounts, contents);
   }
 
   @Override

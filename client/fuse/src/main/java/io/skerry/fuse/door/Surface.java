@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 /// and how a file looks to the kernel while it is open here.
 ///
 /// @param moment how often something had been taken back when the request came
-record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long moment) {
+/// @param own whether the caller is the user whose identity connects
+record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opened, long moment) {
   /// Less than the half of a lease for which the library uses its memory: what it forgets by itself
   /// is told to the service after that.
   private static final long KEPT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
@@ -86,15 +87,15 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
 
   private KeptStatus asked(Node node, Optional<OpenedFile> file)
       throws SkerryException, FuseFailure {
-    Optional<String> own = file.flatMap(open -> open.byNumber(files));
+    Optional<String> his = file.flatMap(open -> open.byNumber(files));
     // Descriptors are inherited and handed on: who has one need not have opened the file.
     Optional<FileAccess> way =
-        own.map(path -> new FileAccess(files, path)).or(() -> file.flatMap(OpenedFile::newest));
+        his.map(path -> new FileAccess(files, path)).or(() -> file.flatMap(OpenedFile::newest));
     if (way.isPresent()) {
       try {
         FileAccess open = way.get();
         KeptStatus found =
-            own.isPresent()
+            his.isPresent()
                 ? files.statKept(open.path())
                 : new KeptStatus(open.files().stat(open.path()), System.nanoTime());
         file.get().noticed(found.status());
@@ -119,9 +120,10 @@ record Surface(FileSystem files, NodeTable nodes, OpenedFiles opened, long momen
   }
 
   /// Lets the kernel answer with the attributes that are written next, as long as nobody can change
-  /// them unasked; not while they are changed here.
+  /// them unasked; not while they are changed here. Nor what others were told: the kernel would
+  /// show it to all who need no lookup for it.
   void allow(Node node, KeptStatus found, Reply reply) {
-    if (opened.of(node).filter(OpenedFile::written).isPresent()) {
+    if (!own || opened.of(node).filter(OpenedFile::written).isPresent()) {
       return;
     }
     long now = System.nanoTime();
