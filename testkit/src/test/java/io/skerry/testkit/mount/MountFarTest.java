@@ -1,5 +1,8 @@
 package io.skerry.testkit.mount;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes;
+import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.KeptFiles;
 import io.skerry.client.LeaderHints;
@@ -21,8 +25,10 @@ import io.skerry.testkit.fault.CliRun;
 import io.skerry.testkit.fault.FaultProxy;
 import io.skerry.testkit.promise.Contents;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
@@ -30,6 +36,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +48,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A mount whose metadata server lies behind a long line (ADR 0123). Small files come with their
 /// opens, so the bytes on the line say how many were opened. What saves time may fail on a busy
@@ -157,6 +170,38 @@ class MountFarTest {
     awaitUsed(folder);
     writer.abort();
     assertFalse(Files.exists(folder.resolve("05-new")));
+  }
+
+  /// Some rounds fall between the kernel's lookup and its wish to create.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatGetsTheNameMeanwhileIsNeitherFollowedNorReadWithoutTheRight(boolean link)
+      throws Exception {
+    FileSystem files = alice.files();
+    String victim = "/far/victim-" + link;
+    Contents.write(files, victim, new byte[1]);
+    files.setMode(victim, link ? 0666 : 0622);
+    try (ScheduledExecutorService other = Executors.newSingleThreadScheduledExecutor()) {
+      for (int millis = 0; millis < 40; millis++) {
+        String directory = "race-" + link + millis;
+        files.makeDirectory("/far/" + directory, 0777, 0);
+        String name = "/far/" + directory + "/x";
+        Callable<?> naming =
+            () -> link ? files.createSymbolicLink(name, victim) : files.createLink(name, victim);
+        Future<?> named = other.schedule(naming, millis, TimeUnit.MILLISECONDS);
+        Path path = mount.folder().resolve(directory + "/x");
+        try (FileChannel made =
+            FileChannel.open(path, CREATE, READ, WRITE, LinkOption.NOFOLLOW_LINKS)) {
+          assertEquals(0, made.size());
+          assertThrows(ExecutionException.class, named::get);
+        } catch (IOException e) {
+          assertTrue(
+              link ? e.toString().contains("NOFOLLOW") : e instanceof AccessDeniedException,
+              e::toString);
+          named.get();
+        }
+      }
+    }
   }
 
   @Test

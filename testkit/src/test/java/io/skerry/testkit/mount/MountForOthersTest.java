@@ -217,6 +217,41 @@ class MountForOthersTest {
   }
 
   @Test
+  void nobodyReadsOnByTheRightOfWhoHasOpenedItAfterHim() throws Exception {
+    Path folder = mount("admin");
+    assertEquals("", run(folder, alicesNumber, "", "truncate -s 1M f && chmod 644 f"));
+    // Past the kernel's pages, which are there for all who have it open.
+    String reading =
+        "exec 3<f; touch opened; for i in $(seq 500); do"
+            + " dd iflag=direct count=1 status=none of=/dev/null <&3 || exit; sleep 0.1; done";
+    Process stranger = start(folder, STRANGER, "", reading);
+    await().atMost(Duration.ofSeconds(SECONDS)).until(() -> Files.exists(folder.resolve("opened")));
+    assertEquals("", run(folder, alicesNumber, "", "exec 3<f; chmod 600 f"));
+    refused("Permission denied", ended(stranger, reading));
+  }
+
+  @Test
+  void aDescriptorStaysWithItsFileWhoeverElseOpensIt() throws Exception {
+    Path folder = mount("admin");
+    String changing = "echo > f; chmod 644 f; exec 3<f; echo; read go; chmod 640 /dev/fd/3";
+    Process owner = start(folder, alicesNumber, "", changing);
+    assertEquals('\n', owner.getInputStream().read());
+    assertEquals("", run(folder, 0, "", "exec 3<>f"));
+    alice.orElseThrow().files().rename(remote + "/f", remote + "/moved", false);
+    owner.getOutputStream().close();
+    assertEquals("", ended(owner, changing));
+    assertEquals(0640, alice.orElseThrow().files().stat(remote + "/moved").mode());
+  }
+
+  @Test
+  void onlyWhoMayRunAProgramDoes() throws Exception {
+    Path folder = mount("admin");
+    assertEquals("", run(folder, alicesNumber, "", "cp /bin/true . && chmod 744 true && ./true"));
+    assertEquals("", run(folder, 0, "", "./true"));
+    refused("Permission denied", run(folder, STRANGER, "", "./true"));
+  }
+
+  @Test
   void anAdministratorsMountLeavesItsPowerToRootAlone() throws Exception {
     Path folder = mount("admin");
     assertEquals("", run(folder, alicesNumber, "", "umask 077; echo hers > private"));

@@ -12,8 +12,9 @@ import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// How an open file is reached whatever becomes of its names: by what an open has left, as the user
 /// who opened it. Who may read it need not be allowed to write, so the last open for each is kept.
@@ -25,6 +26,9 @@ final class FileHold {
   private volatile Optional<FileAccess> writing = Optional.empty();
   private volatile Optional<FileAccess> reading = Optional.empty();
   private volatile Optional<FileAccess> newest = Optional.empty();
+
+  /// Of everybody: by its name his `fchmod` could be led to another file.
+  private final Map<FileSystem, String> ways = new ConcurrentHashMap<>();
 
   /// The reader that was opened last: the service holds the file while there is one.
   private Optional<FileReader> reader = Optional.empty();
@@ -44,13 +48,15 @@ final class FileHold {
     return wanted.isPresent() ? wanted : toWrite ? reading : writing;
   }
 
-  /// A path that leads there for these files, of their last open; empty if others opened it last.
+  /// A path that leads there for these files, of their last open; empty if only others opened it.
   Optional<String> byNumber(FileSystem as) {
-    return Stream.of(newest, reading, writing)
-        .flatMap(Optional::stream)
-        .filter(access -> access.files() == as)
-        .map(FileAccess::path)
-        .findFirst();
+    return Optional.ofNullable(ways.get(as));
+  }
+
+  private Optional<FileAccess> openedBy(FileSystem as, String path) {
+    ways.put(as, path);
+    newest = Optional.of(new FileAccess(as, path));
+    return newest;
   }
 
   /// The last way there, whoever opened it.
@@ -90,8 +96,7 @@ final class FileHold {
     FileReader opened = early.openHeld(as, path);
     requireSame(opened.status());
     reader = Optional.of(opened);
-    reading = Optional.of(new FileAccess(as, opened.byNumber()));
-    newest = reading;
+    reading = openedBy(as, opened.byNumber());
     last = Optional.of(opened.status());
     return opened;
   }
@@ -101,6 +106,7 @@ final class FileHold {
     FileEditor opened = as.edit(path, CreateOptions.defaults().updating().withoutCreating());
     try {
       requireSame(opened.status());
+      ways.putIfAbsent(as, opened.byNumber());
     } catch (FuseFailure e) {
       opened.abort(); // or the right to write that other file would last as long as the mount
       throw e;
@@ -115,8 +121,7 @@ final class FileHold {
   }
 
   void uses(FileSystem as, FileEditor editor) {
-    writing = Optional.of(new FileAccess(as, editor.byNumber()));
-    newest = writing;
+    writing = openedBy(as, editor.byNumber());
     last = Optional.of(editor.status());
   }
 
@@ -124,8 +129,7 @@ final class FileHold {
   FileEditor editAgain(CreateOptions options) throws SkerryException {
     FileAccess access = writer();
     FileEditor opened = access.files().edit(access.path(), options.withoutCreating());
-    writing = Optional.of(new FileAccess(access.files(), opened.byNumber()));
-    newest = writing;
+    writing = openedBy(access.files(), opened.byNumber());
     return opened;
   }
 

@@ -74,7 +74,7 @@ public final class OpenedFile {
     return hold.newest();
   }
 
-  /// A path that leads there for these files while it is open; empty if others opened it last.
+  /// A path that leads there for these files while it is open; empty if only others opened it.
   public Optional<String> byNumber(FileSystem as) {
     return hold.byNumber(as);
   }

@@ -3,17 +3,20 @@ package io.skerry.fuse.door;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
 import io.skerry.client.LockSpec;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
+import io.skerry.fuse.content.ReadRight;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.OpenFlags;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
@@ -26,6 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Open files. Closing commits and tells how that went; so does fsync.
 final class ContentOperations {
   private static final int READ_BYTES_MAX = 1 << 20;
+  private static final int READ = 4;
+  private static final int EXECUTE = 1;
 
   private final OpenedFiles opened;
   private final Lookahead ahead;
@@ -46,16 +51,21 @@ final class ContentOperations {
   ///   (flock, F_OFD_SETLK) never does: its locks end with the handle
   private record Handle(
       OpenedFile file,
-      boolean reads,
+      Optional<ReadRight> reads,
       boolean writes,
       boolean direct,
       int failures,
       Set<Locker> lockers) {
-    static Handle of(OpenedFile file, boolean reads, boolean writes, int flags) {
+    static Handle of(OpenedFile file, FileSystem as, boolean reads, boolean writes, int flags) {
       // What is appended may end up behind what others append: the kernel cannot know where.
       boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
+      Optional<ReadRight> right = reads ? Optional.of(new ReadRight(file, as)) : Optional.empty();
       return new Handle(
-          file, reads, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
+          file, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
+    }
+
+    void requireReads() throws SkerryException, FuseFailure {
+      reads.orElseThrow(() -> new FuseFailure(Errno.EBADF)).require();
     }
 
     /// Commits, or tells what has been lost of what was written by this descriptor's time.
@@ -87,11 +97,15 @@ final class ContentOperations {
     }
     boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
     boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
+    if ((open.flags() & OpenFlags.EXECUTE) != 0) {
+      // The kernel only looks whether anybody may.
+      var _ = surface.files().access(surface.path(node), EXECUTE);
+    }
     if (!writes) {
       ahead.opens(surface.files(), node);
     }
     OpenedFile file = opened.open(surface.files(), node, reads, writes);
-    answer(Handle.of(file, reads, writes, open.flags()), reply);
+    answer(Handle.of(file, surface.files(), reads, writes, open.flags()), reply);
   }
 
   private void answer(Handle handle, Reply reply) {
@@ -108,8 +122,17 @@ final class ContentOperations {
         CreateOptions.defaults()
             .withMode(create.mode() & Modes.PERMISSIONS)
             .withUmask(NameOperations.umask(create.umask()));
-    boolean exclusive = (create.flags() & OpenFlags.EXCLUSIVE) != 0;
-    FileEditor editor = surface.files().edit(path, exclusive ? options : options.updating());
+    boolean reads = (create.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
+    FileEditor editor;
+    try {
+      editor = surface.files().edit(path, options);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS
+          || (create.flags() & OpenFlags.EXCLUSIVE) != 0) {
+        throw e;
+      }
+      editor = appeared(surface.files(), path, options, reads);
+    }
     FileStatus status = editor.status();
     Node node = surface.nodes().lookedUp(parent, create.name(), status);
     OpenedFile file = opened.created(surface.files(), node, editor);
@@ -118,15 +141,37 @@ final class ContentOperations {
       file.truncate(0);
     }
     reply.entry(node.id(), surface.attributes(node, status));
-    boolean reads = (create.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
-    answer(Handle.of(file, reads, true, create.flags()), reply);
+    answer(Handle.of(file, surface.files(), reads, true, create.flags()), reply);
+  }
+
+  /// Opens what has come since the kernel looked. Whether a link is followed, and where to, is for
+  /// the kernel to say, which looks again after ESTALE.
+  private static FileEditor appeared(
+      FileSystem files, String path, CreateOptions options, boolean reads)
+      throws SkerryException, FuseFailure {
+    FileEditor editor;
+    try {
+      editor = files.edit(path, options.updating().withoutFollowing());
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.SYMBOLIC_LINK_LOOP) {
+        throw new FuseFailure(Errno.ESTALE);
+      }
+      throw e;
+    }
+    try {
+      if (reads) {
+        var _ = files.access(editor.byNumber(), READ);
+      }
+      return editor;
+    } catch (SkerryException e) {
+      editor.abort();
+      throw e;
+    }
   }
 
   void read(Operation.Read read, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(read.handle());
-    if (!handle.reads()) {
-      throw new FuseFailure(Errno.EBADF);
-    }
+    handle.requireReads();
     locks.require(handle.file());
     int wanted = Math.min(read.size(), READ_BYTES_MAX);
     reply.filled(handle.file().read(read.offset(), reply.unfilled(wanted)));
@@ -154,7 +199,8 @@ final class ContentOperations {
   void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseFailure {
     Handle source = handle(copy.handle());
     Handle target = handle(copy.targetHandle());
-    if (!source.reads() || !target.writes()) {
+    source.requireReads();
+    if (!target.writes()) {
       throw new FuseFailure(Errno.EBADF);
     }
     locks.require(source.file());

@@ -9,6 +9,9 @@ public final class OpenFlags {
   public static final int TRUNCATE = 01000;
   public static final int APPEND = 02000;
 
+  /// By the kernel, to run it.
+  public static final int EXECUTE = 040;
+
   /// O_DSYNC, which is a part of O_SYNC.
   static final int SYNC = 010000;
 
