@@ -38,6 +38,12 @@ public record PeerCertificate(
     return read;
   }
 
+  /// Whether it is a person's and has ended. Connections, and calls that carry many requests, may
+  /// outlive the certificate that they were opened with.
+  public boolean lapsed(Instant now) {
+    return until.isBefore(now) && identity.filter(own -> own.role().server()).isEmpty();
+  }
+
   private static Optional<PeerCertificate> read(SSLSession session) {
     try {
       if (session.getPeerCertificates()[0] instanceof X509Certificate own) {

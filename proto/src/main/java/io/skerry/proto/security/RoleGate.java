@@ -64,8 +64,7 @@ public final class RoleGate implements ServerInterceptor {
           call, ErrorCode.UNAUTHENTICATED, "no certificate of cluster " + cluster);
     }
     PeerIdentity caller = identity.get();
-    if (!caller.role().server() && certificate.get().until().isBefore(Instant.now())) {
-      // A connection may outlive the certificate that it was opened with.
+    if (certificate.get().lapsed(Instant.now())) {
       return ErrorTrailer.refuse(
           call, ErrorCode.UNAUTHENTICATED, "the certificate of " + caller.name() + " has expired");
     }

@@ -5,8 +5,10 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.storage.traffic.StallWatch;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
@@ -17,6 +19,7 @@ import java.util.concurrent.Semaphore;
 final class ReadLine implements StreamObserver<ReadRequest>, StallWatch.Stream {
   private final ChunkCalls calls;
   private final PeerIdentity caller;
+  private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
   private final Semaphore places;
 
@@ -61,6 +64,10 @@ final class ReadLine implements StreamObserver<ReadRequest>, StallWatch.Stream {
     ReadCall read = new ReadCall(calls, caller, frames, this::served);
     synchronized (this) {
       if (over) {
+        return;
+      }
+      if (shown.lapsed(Instant.now())) {
+        end(); // no refusal: the client asks again, and may have a newer certificate by now
         return;
       }
       waitingSince = NOT_WAITING;

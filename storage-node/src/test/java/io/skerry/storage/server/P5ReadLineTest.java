@@ -2,8 +2,10 @@ package io.skerry.storage.server;
 
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
@@ -25,9 +27,12 @@ import io.skerry.storage.testing.SealedChunk;
 import io.skerry.storage.testing.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,6 +137,29 @@ final class P5ReadLineTest {
             assertEquals(ErrorCode.UNAUTHENTICATED, line.ask(toRead("carol"), 0, 1).refusal());
           });
     }
+  }
+
+  @Test
+  void aLineThatIsInUseEndsWithItsCertificate() {
+    onSomeLine(
+        () -> {
+          Instant until = Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS);
+          try (var dave = new ChunkCaller(folder, authority.issue(Role.USER, "dave", until))) {
+            Line line = new Line(dave);
+            AtomicInteger askedLate = new AtomicInteger();
+            line.next =
+                () -> {
+                  if (Instant.now().isAfter(until) && askedLate.incrementAndGet() > 1) {
+                    line.requests.onCompleted();
+                  } else {
+                    line.ask(toRead("dave"), 0, 1);
+                  }
+                };
+            assertDoesNotThrow(() -> line.ask(toRead("dave"), 0, 1).end.get());
+            assertTrue(Instant.now().isAfter(until), "it has ended early");
+            assertTrue(askedLate.get() <= 1, "a late request was answered");
+          }
+        });
   }
 
   @Test
