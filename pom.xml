@@ -43,10 +43,14 @@
     <!-- A module that ships as a process of its own sets this to package; its runtime class path goes to target/lib. -->
     <class-path.phase>none</class-path.phase>
 
+    <!-- Options of Maven's Java, and of the others that live for a minute or so. Code is compiled in small pieces, which
+         pays within seconds; memory comes in huge pages where Java knows them. -->
+    <short.lived>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</short.lived>
+    <test.jvm>"-XX:VMOptionsFile=${short.lived}" -Xms512m -Xmx512m -XX:+UseParallelGC</test.jvm>
+
     <!-- What RocksDB, Netty and JRaft need from a current JVM; shipped launchers use the same flags. What tests give to
-         the common pool waits for servers: by default it has one thread on two cores, for all classes together. Compiled in
-         small pieces: the optimising compiler would take one of the two for minutes. -->
-    <test.flags>-Xmx512m -XX:FreqInlineSize=50 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
+         the common pool waits for servers: by default it has one thread on two cores, for all classes together. -->
+    <test.flags>${test.jvm} -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
 
     <!-- What finds bugs while it compiles, for half of the time that compiling takes. -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
@@ -700,14 +704,12 @@
           <compilerArgs>
             <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <!-- It has ended before what a second compiler makes of it would pay. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:VMOptionsFile=${short.lived}</arg>
             <arg>-J-XX:+UseParallelGC</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>${compiler.checks}</arg>
-            <!-- The compiler is a process of its own, so .mvn/jvm.config would not reach it. -->
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

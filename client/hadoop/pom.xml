@@ -201,7 +201,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <jvm>${hadoop.test.java}</jvm>
-          <argLine>-Xmx512m</argLine>
+          <argLine>${test.jvm}</argLine>
           <systemPropertyVariables>
             <skerry.test.shaded>${project.build.directory}/${project.build.finalName}-shaded.jar</skerry.test.shaded>
             <skerry.test.findJava>${maven.multiModuleProjectDirectory}/deploy/src/dist/bin/find-java</skerry.test.findJava>

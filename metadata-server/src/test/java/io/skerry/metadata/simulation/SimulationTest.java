@@ -2,7 +2,11 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -24,9 +28,17 @@ class SimulationTest {
   private static final int SEEDS = 10;
 
   @Test
-  void replicasAgreeWithTheModelAndEverythingOccurs() {
+  void replicasAgreeWithTheModelAndEverythingOccurs() throws Exception {
     Tally together = new Tally();
-    LongStream.rangeClosed(1, SEEDS).mapToObj(SimulationTest::mostlyDone).forEach(together::add);
+    try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+      List<Future<Tally>> runs =
+          LongStream.rangeClosed(1, SEEDS)
+              .mapToObj(seed -> threads.submit(() -> mostlyDone(seed)))
+              .toList();
+      for (Future<Tally> run : runs) {
+        together.add(run.get());
+      }
+    }
     together.requireEverything();
   }
 

@@ -39,7 +39,7 @@ public final class ClusterProcess {
     }
   }
 
-  private static String config(LocalCluster cluster, List<String> namespaces) {
+  static String config(LocalCluster cluster, List<String> namespaces) {
     StringBuilder yaml = new StringBuilder("default: test\nclusters:\n");
     String servers = String.join(", ", cluster.metadataServers());
     yaml.append("  test: {servers: [%s], identity: alice, site: a}\n".formatted(servers));

@@ -17,16 +17,6 @@ import java.util.concurrent.TimeUnit;
 public final class ServerProcess {
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(20);
   private static final Duration REFUSAL_DEADLINE = Duration.ofMinutes(1);
-  private static final List<String> FLAGS =
-      List.of(
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
-          "-Dio.netty.jfr.enabled=false",
-          "-Dio.netty.leakDetection.level=disabled",
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
-          "-XX:+ExitOnOutOfMemoryError");
 
   private final String name;
   private final String mainClass;
@@ -205,32 +195,19 @@ public final class ServerProcess {
   }
 
   private ProcessBuilder builder(List<String> arguments) {
-    ProcessBuilder builder =
-        new ProcessBuilder(command(options(), mainClass, heap, arguments))
-            .directory(directory.toFile());
+    List<String> options = new ArrayList<>(cacheOptions());
+    options.addAll(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
+    List<String> command = TestJvm.command(mainClass, options, List.of());
+    command.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().putAll(environment);
     return builder;
   }
 
-  private List<String> options() {
+  private List<String> cacheOptions() {
     return recording
         ? List.of("-XX:AOTCacheOutput=" + recordedCache())
         : StartCaches.options(mainClass);
-  }
-
-  /// The command line of a main class on this JVM's class path.
-  static List<String> command(
-      List<String> options, String mainClass, String heap, List<String> arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(FLAGS);
-    command.addAll(options);
-    command.add("-Xmx" + heap);
-    command.add("-cp");
-    command.add(StartCaches.classPath());
-    command.add(mainClass);
-    command.addAll(arguments);
-    return command;
   }
 
   /// Runs a command to its end.

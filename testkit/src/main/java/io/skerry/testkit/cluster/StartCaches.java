@@ -4,7 +4,6 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,18 +12,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Start-up caches of Java for the servers of a run of tests, which halve what a start costs. They
-/// are made once, by a small cluster that writes down what it loaded, and kept in the build folder
-/// until a jar changes. Without them everything works, only slower.
+/// Start-up caches of Java for the processes of a run of tests, which halve what a start costs.
+/// They are made once, by a small cluster that writes down what it loaded, and kept in the build
+/// folder until a jar changes. Without them everything works, only slower.
 final class StartCaches {
   private static final Logger LOG = LoggerFactory.getLogger(StartCaches.class);
 
@@ -44,29 +43,10 @@ final class StartCaches {
 
   private StartCaches() {}
 
-  /// The class path of a server: what this JVM has, without the folders of this module, which
-  /// servers do not need and caches do not allow.
-  static String classPath() {
-    return String.join(File.pathSeparator, entries());
-  }
-
-  private static List<String> entries() {
-    List<String> own =
-        Stream.of("classes", "test-classes")
-            .map(name -> Path.of("target", name).toAbsolutePath().toString())
-            .toList();
-    String all =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    return Pattern.compile(File.pathSeparator)
-        .splitAsStream(all)
-        .filter(entry -> !own.contains(Path.of(entry).toAbsolutePath().toString()))
-        .toList();
-  }
-
-  /// Java's options for a server of this main class. Java itself would take a cache that was made
+  /// Java's options for a process of this main class. Java itself would take a cache that was made
   /// for other jars of the same names, and run what they were.
   static List<String> options(String mainClass) {
-    Path cache = cache(FOLDER, mainClass);
+    Path cache = cache(FOLDER, TestJvm.isClient(mainClass) ? TestJvm.COMMAND_LINE : mainClass);
     return fit() && Files.exists(cache)
         ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off,cds=off,aot*=off,cds*=off")
         : List.of();
@@ -97,6 +77,7 @@ final class StartCaches {
       return;
     }
     Files.deleteIfExists(MADE_FOR);
+    Files.deleteIfExists(cache(FOLDER, TestJvm.COMMAND_LINE));
     for (String mainClass : NODES.keySet()) {
       Files.deleteIfExists(cache(FOLDER, mainClass));
     }
@@ -115,9 +96,10 @@ final class StartCaches {
 
   private static void record(Path directory) throws IOException {
     Set<String> names = Set.copyOf(NODES.values());
-    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m");
+    ClusterSpec spec = ClusterSpec.standard();
     try (LocalCluster cluster = LocalCluster.startRecording(spec, directory, names)) {
       practise(cluster);
+      recordClient(cluster, directory);
       names.parallelStream().forEach(name -> cluster.server(name).stop(WRITING));
       for (Map.Entry<String, String> node : NODES.entrySet()) {
         Path made = cluster.server(node.getValue()).recordedCache();
@@ -126,6 +108,19 @@ final class StartCaches {
     } finally {
       delete(directory);
     }
+  }
+
+  /// A copy needs most of what any client does.
+  private static void recordClient(LocalCluster cluster, Path home) throws IOException {
+    Path config = Files.createDirectories(home.resolve(".config/skerry")).resolve("config.yaml");
+    Files.writeString(config, ClusterProcess.config(cluster, List.of()));
+    String output = "-XX:AOTCacheOutput=" + cache(FOLDER, TestJvm.COMMAND_LINE);
+    List<String> command = new ArrayList<>(List.of("env", "-i"));
+    command.addAll(
+        TestJvm.command(
+            TestJvm.COMMAND_LINE, List.of(output, "-Xmx256m", "-Duser.home=" + home), List.of()));
+    command.addAll(List.of("cp", "/demo/copied", "/demo/copy"));
+    ServerProcess.run(command);
   }
 
   private static void delete(Path tree) throws IOException {
@@ -147,6 +142,7 @@ final class StartCaches {
       try (FileReader reader = alice.files().open("/demo/practice/large")) {
         reader.stream().readAllBytes();
       }
+      write(alice, "/demo/copied", LARGE_BYTES);
       alice.files().deleteTree("/demo/practice");
     }
   }
@@ -160,8 +156,7 @@ final class StartCaches {
   /// Names, sizes and times of all jars; empty if something else than a jar is among them.
   private static String jars() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (String entry : entries()) {
-      Path jar = Path.of(entry);
+    for (Path jar : Libraries.OF_TESTS.jars()) {
       if (!Files.isRegularFile(jar)) {
         return "";
       }

@@ -13,6 +13,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -293,22 +294,12 @@ abstract class NioChannels {
 
   @Test
   void largeFilesPassASmallHeap() throws Exception {
-    Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-Dmebibytes=" + (SmallHeap.BYTES >> 20),
-                "-XX:+UseSerialGC",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SmallHeap.class.getName(),
-                cluster().identity("alice").toString(),
-                String.join(",", cluster().metadataServers()),
-                root().resolve("large").toString())
-            .redirectErrorStream(true)
-            .start();
+    List<String> command =
+        TestJvm.client(SmallHeap.class, "-Xmx64m", "-Dmebibytes=" + (SmallHeap.BYTES >> 20));
+    command.add(cluster().identity("alice").toString());
+    command.add(String.join(",", cluster().metadataServers()));
+    command.add(root().resolve("large").toString());
+    Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
     try {
       String output = new String(child.getInputStream().readAllBytes(), UTF_8);
       assertTrue(child.waitFor(60, TimeUnit.SECONDS), output);

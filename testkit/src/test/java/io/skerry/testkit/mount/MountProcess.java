@@ -2,14 +2,15 @@ package io.skerry.testkit.mount;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.cli.Main;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -56,7 +57,7 @@ public final class MountProcess implements AutoCloseable {
     if (!inTable(folder)) {
       Files.createDirectories(folder);
     }
-    List<String> command = new ArrayList<>(java(commands.home()));
+    List<String> command = java(commands.home());
     command.addAll(List.of("mount", "--foreground"));
     command.addAll(List.of(words));
     command.add(folder.toString());
@@ -74,22 +75,11 @@ public final class MountProcess implements AutoCloseable {
   }
 
   private static List<String> java(Path home) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "--enable-native-access=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow",
-        "-XX:+UseSerialGC",
-        // Most live for seconds: only what is really hot, encryption above all, is worth compiling
-        // well.
-        "-XX:Tier4InvocationThreshold=50000",
-        "-XX:Tier4MinInvocationThreshold=6000",
-        "-XX:Tier4CompileThreshold=150000",
+    return TestJvm.client(
+        Main.class,
         "-Xmx384m",
         "-Duser.home=" + home,
-        "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile", ""),
-        "-cp",
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-        "io.skerry.cli.Main");
+        "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile", ""));
   }
 
   private void awaitMounted() {

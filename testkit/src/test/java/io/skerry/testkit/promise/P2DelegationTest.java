@@ -16,12 +16,12 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.fault.FaultProxy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -310,12 +310,8 @@ class P2DelegationTest {
   }
 
   private static Process onlooker(String path) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:+UseSerialGC", "-Xmx64m", "-cp"));
-    command.add(
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
-    command.addAll(List.of(Onlooker.class.getName(), cluster.identity("alice").toString(), path));
+    List<String> command = TestJvm.client(Onlooker.class, "-Xmx64m");
+    command.addAll(List.of(cluster.identity("alice").toString(), path));
     command.addAll(cluster.metadataServers());
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }

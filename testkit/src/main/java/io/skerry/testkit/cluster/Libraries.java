@@ -1,0 +1,105 @@
+package io.skerry.testkit.cluster;
+
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/// The jars of this JVM, prepared for further processes as the distribution's are. Otherwise each
+/// start checks signatures and unpacks native libraries.
+///
+/// @param jars all of the class path but for this module's folders, which caches do not allow
+/// @param folders those
+record Libraries(List<Path> jars, List<Path> folders, Path natives) {
+  private static final Path BUILD = Path.of("target").toAbsolutePath();
+  private static final Path FOLDER = BUILD.resolve("libraries");
+  private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*[.](SF|DSA|RSA)");
+
+  /// On other machines the libraries unpack themselves.
+  private static final Pattern NATIVE =
+      Pattern.compile("librocksdbjni-linux64[.]so|META-INF/native/libnetty_[^/]*x86_64[.]so");
+
+  static final Libraries OF_TESTS = prepare();
+
+  private static Libraries prepare() {
+    List<Path> own = List.of(BUILD.resolve("classes"), BUILD.resolve("test-classes"));
+    String all =
+        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    // Native libraries have no version in their names; their jars do.
+    Path natives = FOLDER.resolve("native-" + Integer.toHexString(all.hashCode()));
+    List<Path> jars = new ArrayList<>();
+    try {
+      Files.createDirectories(natives);
+      for (String entry : Pattern.compile(File.pathSeparator).splitAsStream(all).toList()) {
+        Path path = Path.of(entry).toAbsolutePath();
+        if (!own.contains(path)) {
+          jars.add(entry.endsWith(".jar") ? prepared(path, natives) : path);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new Libraries(List.copyOf(jars), own, natives);
+  }
+
+  private static Path prepared(Path jar, Path natives) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : matching(zip, NATIVE.asMatchPredicate())) {
+        Path library = natives.resolve(Path.of(entry.getName()).getFileName());
+        writeOnce(library, out -> zip.getInputStream(entry).transferTo(out));
+      }
+      if (matching(zip, SIGNATURE.asMatchPredicate()).isEmpty()) {
+        return jar;
+      }
+      Path unsigned = FOLDER.resolve(jar.getFileName());
+      writeOnce(unsigned, out -> unsign(zip, out));
+      return unsigned;
+    }
+  }
+
+  private static List<? extends ZipEntry> matching(ZipFile zip, Predicate<String> name) {
+    return zip.stream().filter(entry -> name.test(entry.getName())).toList();
+  }
+
+  private static void unsign(ZipFile zip, OutputStream out) throws IOException {
+    Manifest manifest = new Manifest(zip.getInputStream(zip.getEntry(JarFile.MANIFEST_NAME)));
+    manifest.getEntries().clear();
+    Predicate<String> dropped = SIGNATURE.asMatchPredicate().or(JarFile.MANIFEST_NAME::equals);
+    try (JarOutputStream copy = new JarOutputStream(out, manifest)) {
+      copy.setLevel(Deflater.NO_COMPRESSION);
+      for (ZipEntry entry : matching(zip, dropped.negate())) {
+        copy.putNextEntry(new ZipEntry(entry.getName()));
+        zip.getInputStream(entry).transferTo(copy);
+      }
+    }
+  }
+
+  private interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private static void writeOnce(Path file, Content content) throws IOException {
+    if (Files.exists(file)) {
+      return;
+    }
+    Path draft = FOLDER.resolve("draft-" + ProcessHandle.current().pid());
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft))) {
+      content.writeTo(out);
+    }
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}
