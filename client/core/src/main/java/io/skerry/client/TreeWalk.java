@@ -108,14 +108,16 @@ final class TreeWalk {
 
   /// A first page that nobody has asked for yet.
   private final class Ahead {
+    private final String directory;
     private final FutureTask<Page> call;
     private int weight;
 
     Ahead(long[] place, String directory) {
-      call = new FutureTask<>(() -> fetch(place, directory));
+      this.directory = directory;
+      call = new FutureTask<>(() -> fetch(place));
     }
 
-    private Page fetch(long[] place, String directory) throws SkerryException {
+    private Page fetch(long[] place) throws SkerryException {
       try {
         Page page = pages.after(directory, "");
         synchronized (TreeWalk.this) {
@@ -188,7 +190,9 @@ final class TreeWalk {
     Entries(long[] place, String directory) throws SkerryException {
       this.place = place;
       this.directory = directory;
-      Optional<Page> fetched = reached(place).flatMap(Ahead::await);
+      // In a second listing of the directory above, another one may have this place.
+      Optional<Page> fetched =
+          reached(place).filter(it -> it.directory.equals(directory)).flatMap(Ahead::await);
       take(fetched.isPresent() ? fetched.get() : pages.after(directory, ""));
     }
 

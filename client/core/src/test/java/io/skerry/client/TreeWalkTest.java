@@ -30,6 +30,7 @@ final class TreeWalkTest {
   private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
   private final Queue<Runnable> queued = new ArrayDeque<>();
   private final Set<String> closed = new HashSet<>();
+  private int firstName;
   private int pageSize = 4_000;
 
   @Test
@@ -88,6 +89,16 @@ final class TreeWalkTest {
     assertEquals(List.of("/2", "/2/0"), paths(top));
   }
 
+  @Test
+  void aDirectoryThatIsListedAgainDoesNotMixUpItsEntries() throws Exception {
+    TreeEntry twice = walk(ALL, queued::add, 1, 2, 2).next();
+    twice.entries();
+    runQueued();
+    firstName = 1;
+
+    assertEquals(List.of("/0/1", "/0/1/1"), paths(twice.entries()));
+  }
+
   private void enter(Iterator<TreeEntry> entries, int count) throws SkerryException {
     for (int i = 0; i < count; i++) {
       entries.next().entries();
@@ -126,7 +137,7 @@ final class TreeWalkTest {
     }
     int depth = (int) path.chars().filter(c -> c == '/').count();
     int width = depth < widths.length ? widths[depth] : 0;
-    int from = after.isEmpty() ? 0 : Integer.parseInt(after) + 1;
+    int from = after.isEmpty() ? firstName : Integer.parseInt(after) + 1;
     int to = Math.min(width, from + pageSize);
     List<FileStatus> entries =
         IntStream.range(from, to).mapToObj(i -> directory(path, String.valueOf(i))).toList();
