@@ -50,6 +50,8 @@ final class ChunkDatabase implements AutoCloseable {
       LRUCache cache = kept(resources, DatabaseSettings.cache());
       ColumnFamilyOptions blocks = kept(resources, DatabaseSettings.blocks(cache));
       ColumnFamilyOptions rows = kept(resources, DatabaseSettings.rows(cache));
+      var byChunk = kept(resources, DatabaseSettings.byChunk());
+      ColumnFamilyOptions large = kept(resources, DatabaseSettings.bulk(cache, byChunk));
       DBOptions options = kept(resources, DatabaseSettings.database(mayCreate));
       EnvOptions environment = kept(resources, new EnvOptions());
       Options bulkFile = kept(resources, DatabaseSettings.bulkFile());
@@ -57,11 +59,11 @@ final class ChunkDatabase implements AutoCloseable {
       List<ColumnFamilyDescriptor> wanted =
           new ArrayList<>(
               List.of(family("default", rows), family("chunks", rows), family("blocks", blocks)));
-      BulkFamilies.names(directory).forEach(name -> wanted.add(family(name, rows)));
+      BulkFamilies.names(directory).forEach(name -> wanted.add(family(name, large)));
       RocksDB db = kept(resources, RocksDB.open(options, directory.toString(), wanted, families));
       resources.addAll(families);
       BulkFamilies bulk =
-          kept(resources, new BulkFamilies(db, rows, families.subList(3, families.size())));
+          kept(resources, new BulkFamilies(db, large, families.subList(3, families.size())));
       opened = true;
       return new ChunkDatabase(
           resources,

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /// Keys of the column families, big-endian: placement group, chunk id, and block number for blocks.
 final class ChunkKeys {
-  private static final int ROW_BYTES = 4 + ChunkId.BYTES;
+  static final int ROW_BYTES = 4 + ChunkId.BYTES;
   static final int BLOCK_BYTES = ROW_BYTES + 4;
 
   private ChunkKeys() {}

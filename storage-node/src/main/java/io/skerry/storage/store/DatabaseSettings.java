@@ -8,6 +8,8 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
+import org.rocksdb.SstPartitionerFactory;
+import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WALRecoveryMode;
 
 /// How RocksDB is set up. Memory outside the heap: about 32 MiB of cache and at most 50 MiB of
@@ -19,6 +21,9 @@ final class DatabaseSettings {
   private static final long ROWS_BUFFER_BYTES = 4 * MIB;
   private static final long LOG_BYTES_MAX = 64 * MIB;
   private static final int OPEN_FILES_MAX = 512;
+
+  /// More than any chunk has.
+  private static final long BULK_FILE_BYTES = 128 * MIB;
 
   /// Unless there is no room.
   static final double GATHERED_PART = 0.25;
@@ -72,6 +77,15 @@ final class DatabaseSettings {
 
   static ColumnFamilyOptions rows(LRUCache cache) {
     return family(cache, ROWS_BUFFER_BYTES);
+  }
+
+  /// Where RocksDB writes bulk chunks anew, each stays one file, and so is dropped whole.
+  static ColumnFamilyOptions bulk(LRUCache cache, SstPartitionerFactory byChunk) {
+    return rows(cache).setSstPartitionerFactory(byChunk).setTargetFileSizeBase(BULK_FILE_BYTES);
+  }
+
+  static SstPartitionerFactory byChunk() {
+    return new SstPartitionerFixedPrefixFactory(ChunkKeys.ROW_BYTES);
   }
 
   private static ColumnFamilyOptions family(LRUCache cache, long bufferBytes) {

@@ -111,14 +111,25 @@ final class BulkFamiliesTest {
   }
 
   @Test
-  void blocksGoFromAFileThatRocksDbHasMergedWithOthers() {
+  void chunksThatRocksDbWritesAnewStayFilesOfTheirOwn() {
     store(1, 2, 3, 4);
     merge(4);
-    await().until(() -> largeFiles().size() == 3);
+
     delete(3);
-    merge(4);
+
     assertEquals(3, data.store().bytes() / LENGTH);
     assertHolds(1, 2, 4);
+  }
+
+  @Test
+  void blocksGoFromAFileThatAnOlderVersionHasMergedWithOthers() {
+    store(1);
+    leaveFile(3, 4);
+
+    delete(3);
+    merge(1);
+
+    assertEquals(2, data.store().bytes() / LENGTH);
   }
 
   /// RocksDB writes a file anew that has a sequence number, and stops if it meets damage there.
@@ -197,10 +208,12 @@ final class BulkFamiliesTest {
         .toList();
   }
 
-  private int leaveFile(int counter) {
+  private int leaveFile(int... counters) {
     RocksChunkStore store = data.store();
-    try (BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key(counter)))) {
-      file.put(key(counter), new SealedBlock(0, 0, ByteBuffer.allocate(LENGTH)));
+    try (BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key(counters[0])))) {
+      for (int counter : counters) {
+        file.put(key(counter), new SealedBlock(0, 0, ByteBuffer.allocate(LENGTH)));
+      }
       return file.ingest();
     }
   }
