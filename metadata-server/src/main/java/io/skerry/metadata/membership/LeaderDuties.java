@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +63,11 @@ public final class LeaderDuties {
   public void startReports(ServerReports reports, Housekeeping.Step disk) {
     housekeeping.every(SECOND, "report to the leader", reports::step);
     housekeeping.every(SECOND, "watch of the disk", disk);
+  }
+
+  /// The look at the certificates of calls that are under way.
+  public void startCertificates(Consumer<RootRows> sweep) {
+    housekeeping.every(SECOND, "certificates of calls", () -> sweep.accept(directory.current()));
   }
 
   /// The changes of the voters of every group.

@@ -23,6 +23,7 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
 import java.util.HashMap;
@@ -58,6 +59,7 @@ public final class RootRows {
   private final List<JobPause> pauses;
   private final Optional<Secret> authorityKey;
   private final Optional<Secret> authorityCertificate;
+  private final Map<String, Node> nodesByName = new HashMap<>();
   private final Set<String> revokedTokenIds = new HashSet<>();
 
   public RootRows(long index, StateReader state) {
@@ -75,6 +77,7 @@ public final class RootRows {
     }
     all(state, Namespace.all()).forEach(row -> namespaces.put(row.name(), row));
     all(state, Node.all()).forEach(row -> nodes.put(row.id(), row));
+    nodes.values().forEach(row -> nodesByName.putIfAbsent(row.role() + "/" + row.name(), row));
     all(state, PlacementGroup.all()).forEach(row -> placementGroups.put(row.id(), row));
     peers = List.copyOf(all(state, Peer.all()));
     unreported =
@@ -191,6 +194,11 @@ public final class RootRows {
   /// The rows of all nodes that there ever were.
   public List<Node> nodesEver() {
     return List.copyOf(nodes.values());
+  }
+
+  /// A storage node or worker that there is or was.
+  public Optional<Node> nodeEver(Role role, String name) {
+    return Optional.ofNullable(nodesByName.get(role + "/" + name));
   }
 
   private static boolean present(Node node) {

@@ -9,20 +9,16 @@ import io.skerry.metadata.membership.RootDirectory;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.security.Behalf;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Revocations;
-import io.skerry.proto.security.ShownToken;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -86,11 +82,11 @@ public final class Access {
       if (Behalf.CLAIM.get() != null) {
         throw new Failure(ErrorCode.ROLE_REFUSED, "a worker acts for nobody");
       }
-      if (find(rows -> rowOf(identity, rows)).isEmpty()) {
+      if (find(rows -> rows.nodeEver(Role.WORKER, identity.name())).isEmpty()) {
         // No list would show it while it is given keys.
         throw new Failure(ErrorCode.RETRY, "worker " + identity.name() + " has not reported yet");
       }
-      refuseGone(identity);
+      refuseGone();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
     }
     User user =
@@ -99,7 +95,7 @@ public final class Access {
                 () ->
                     new Failure(
                         ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " is not known"));
-    refuseRevoked(user);
+    refuseGone();
     boolean superuser = identity.role() == Role.ADMIN;
     Caller own =
         new Caller(
@@ -110,52 +106,10 @@ public final class Access {
   }
 
   /// Refuses a storage node or worker that was removed, and certificates from before a revocation.
-  void refuseGone(PeerIdentity identity) {
-    Optional<Node> known = rowOf(identity, rows());
-    if (known.filter(node -> node.duty() == Node.Duty.REMOVED).isPresent()) {
-      throw new Failure(
-          ErrorCode.ROLE_REFUSED,
-          "node %s was removed from the cluster; stop it, or join under another name"
-              .formatted(identity.name()));
-    }
-    if (known.filter(node -> Revocations.revoked(since(), node.revokedAtMillis())).isPresent()) {
-      throw new Failure(
-          ErrorCode.UNAUTHENTICATED,
-          "the certificate of %s was revoked; it gets another one with: skerry token create %s %s"
-              .formatted(identity.name(), identity.role().word(), identity.name()));
-    }
-  }
-
-  private static Optional<Node> rowOf(PeerIdentity identity, RootRows rows) {
-    return rows.nodesEver().stream()
-        .filter(node -> node.role() == identity.role() && node.name().equals(identity.name()))
-        .findFirst();
-  }
-
-  /// When the caller's certificate begins.
-  private static Instant since() {
-    return Optional.ofNullable(PeerCertificate.SHOWN.get())
-        .map(PeerCertificate::since)
-        .orElse(Instant.EPOCH);
-  }
-
-  private void refuseRevoked(User user) {
-    Optional<PeerCertificate> shown = Optional.ofNullable(PeerCertificate.SHOWN.get());
-    if (shown
-        .flatMap(PeerCertificate::token)
-        .map(ShownToken::id)
-        .filter(rows()::tokenRevoked)
-        .isPresent()) {
-      throw new Failure(
-          ErrorCode.UNAUTHENTICATED, "the access token of " + user.name() + " was revoked");
-    }
-    if (Revocations.revoked(since(), user.revokedAtMillis())) {
-      throw new Failure(
-          ErrorCode.UNAUTHENTICATED,
-          "the certificate of "
-              + user.name()
-              + " was revoked; an administrator makes a new token with: skerry token create user "
-              + user.name());
+  void refuseGone() {
+    Optional<Failure> why = ShutOut.why(rows(), PeerCertificate.SHOWN.get());
+    if (why.isPresent()) {
+      throw why.get();
     }
   }
 

@@ -153,7 +153,7 @@ public final class MembershipHandlers
           "the certificate is of %s, the heartbeat of %s/%s"
               .formatted(identity.principal(), request.getRole(), request.getName()));
     }
-    access.refuseGone(identity);
+    access.refuseGone();
   }
 
   /// What a server supports, if that is enough.
@@ -313,7 +313,7 @@ public final class MembershipHandlers
         "GroupHeartbeat",
         () -> {
           GroupReplica replica = access.leader(request.getGroup());
-          access.refuseGone(Access.identity());
+          access.refuseGone();
           Node node = checkNode(request, Access.identity());
           confirm(replica, node, request);
           damage.take(replica, node, request);

@@ -39,6 +39,7 @@ import io.skerry.metadata.rpc.Audit;
 import io.skerry.metadata.rpc.BackupHandlers;
 import io.skerry.metadata.rpc.BehalfGate;
 import io.skerry.metadata.rpc.CallLines;
+import io.skerry.metadata.rpc.CertificateGate;
 import io.skerry.metadata.rpc.ClusterHandlers;
 import io.skerry.metadata.rpc.FeedHandlers;
 import io.skerry.metadata.rpc.Grants;
@@ -92,6 +93,8 @@ public final class MetadataServer implements AutoCloseable {
 
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(3);
 
+  private final PeerGate gate = new PeerGate();
+  private final CertificateGate certificates = new CertificateGate();
   private final MetadataConfig config;
   private final InstantSource clock;
   private final Retirement retirement;
@@ -133,10 +136,9 @@ public final class MetadataServer implements AutoCloseable {
     ExecutorService readers = keep(Executors.newFixedThreadPool(READERS, threads("reader-")));
     RaftTransport transport = keep(new RaftTransport(tls, config.advertise().toString()));
     LoadGate load = new LoadGate(CALLS_MAX);
-    PeerGate gate = new PeerGate();
     Ports ports = new Ports(tls, handlers);
     ReadyServices services = new ReadyServices();
-    List<ServerInterceptor> gates = gates(load, gate);
+    List<ServerInterceptor> gates = gates(load);
     List<ServerServiceDefinition> atOnce =
         List.of(transport.service(), new CallLines(services, gates, readers).service());
     keepServer(ports.main(config.listen(), new Ports.Offer(readers, gates, atOnce, services)));
@@ -149,6 +151,7 @@ public final class MetadataServer implements AutoCloseable {
     Adoption adoption = new Adoption();
     var leases = SessionLeases.of(groups, config.timing().sessionLeaseMillis());
     LeaderDuties duties = startDuties(watch, leases, material, keys);
+    duties.startCertificates(certificates::sweep);
     PerGroup<VoterSteps> steps = duties.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
     OwnReports own = own(watch, keys, tls, told);
@@ -176,9 +179,10 @@ public final class MetadataServer implements AutoCloseable {
     return new GroupCalls(readers, keep(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
   }
 
-  private List<ServerInterceptor> gates(LoadGate load, PeerGate gate) {
+  private List<ServerInterceptor> gates(LoadGate load) {
     RoleGate roles = new RoleGate(config.cluster());
-    return List.of(new Audit(config.audit()), roles, load, gate, new BehalfGate(), new Origin());
+    return List.of(
+        new Audit(config.audit()), roles, load, certificates, gate, new BehalfGate(), new Origin());
   }
 
   /// What the handlers of all services share.

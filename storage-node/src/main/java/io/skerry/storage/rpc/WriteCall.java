@@ -22,18 +22,24 @@ import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One chunk that a writer sends: header, blocks, end; then the receipt. Another frame is asked for
 /// when one is with the store, so a call holds two at most: the next one arrives while the last one
 /// is written.
 final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallWatch.Stream {
+  /// So long a write may outlast its capability: lines are thin, and programs write slowly. Until
+  /// it ends, its chunk can be neither repaired nor deleted here.
+  private static final long GRACE_MILLIS = TimeUnit.HOURS.toMillis(1);
+
   private final ChunkCalls calls;
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final Sender sender;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Target> target = Optional.empty();
+  private long endsAtMillis;
   private boolean ended;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
@@ -89,6 +95,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
             header.getBlockBytes(),
             new ChunkAssembly(header.getBlockBytes()));
     target = Optional.of(opened);
+    endsAtMillis = permitted.capability().expiresAtMillis() + GRACE_MILLIS;
     StreamLimit.Entry entry =
         calls
             .writes()
@@ -125,7 +132,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
 
   private void blocks(BlockRun message) {
     Target open = opened();
-    RevocationGate.require(calls.membership(), shown);
+    requireAllowed();
     // Many writes may have begun while there was room for one.
     calls.space().get().require();
     SealedRun run = ChunkMessages.run(message);
@@ -137,8 +144,22 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     requestNext();
   }
 
+  private void requireAllowed() {
+    RevocationGate.require(calls.membership(), shown);
+    long nanos = calls.nanoClock().getAsLong();
+    if (calls
+        .membership()
+        .serving()
+        .filter(it -> it.leaderTime(nanos) > endsAtMillis)
+        .isPresent()) {
+      // Who may still write sends it again.
+      throw new ChunkRefusedException(ErrorCode.CAPABILITY_REFUSED, "the write has taken too long");
+    }
+  }
+
   private void end(WriteEnd end) {
     Target open = opened();
+    requireAllowed();
     ended = true;
     open.assembly.finish(end.getLength(), end.getChecksum());
     if (open.write.isPresent()) {

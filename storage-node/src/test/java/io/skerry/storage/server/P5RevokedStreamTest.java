@@ -96,6 +96,36 @@ final class P5RevokedStreamTest {
     }
   }
 
+  @Test
+  void aWriteOutlastsItsCapabilityByAnHour(@TempDir Path directory) throws Exception {
+    TestAuthority authority = new TestAuthority("skerry-test");
+    SealedChunk chunk = SealedChunk.random(1, 8 * BLOCK, BLOCK);
+    try (MembershipDouble metadata = new MembershipDouble(authority)) {
+      NodeFolder folder =
+          NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+      try (StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
+          ChunkCaller alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"))) {
+        server.awaitReady();
+        var slow = alice.begin(capability(metadata, 2, ChunkOperation.WRITE), chunk);
+        var endless = alice.begin(capability(metadata, 3, ChunkOperation.WRITE), chunk);
+        alice.write(capability(metadata, 1, ChunkOperation.WRITE), chunk); // after those have begun
+
+        letPass(metadata, Duration.ofMinutes(55));
+        ChunkCaller.await(slow.send(chunk).end(chunk.length(), chunk.checksum()));
+        letPass(metadata, Duration.ofMinutes(65));
+        assertRefused(
+            ErrorCode.CAPABILITY_REFUSED,
+            () -> ChunkCaller.await(endless.send(chunk).end(chunk.length(), chunk.checksum())));
+      }
+    }
+  }
+
+  private static void letPass(MembershipDouble metadata, Duration sinceStart) {
+    metadata.ahead(sinceStart);
+    int beats = metadata.beats().size();
+    await().atMost(Duration.ofMinutes(1)).until(() -> metadata.beats().size() >= beats + 2);
+  }
+
   private static Iterator<ReadFrame> begun(
       ChunkCaller caller, PresentedCapability read, int blocks) {
     ReadRequest request =

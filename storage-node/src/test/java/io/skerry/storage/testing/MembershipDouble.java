@@ -28,6 +28,7 @@ import io.skerry.storage.chunk.PresentedCapability;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ public final class MembershipDouble
   private volatile Optional<ErrorCode> refusal = Optional.empty();
   private volatile String leader = "";
   private volatile long incarnation = INCARNATION;
+  private volatile long aheadMillis;
   private volatile int leaseMillis = 10_000;
   private volatile int formatLevel = FormatLevel.NEWEST;
 
@@ -105,6 +107,11 @@ public final class MembershipDouble
   /// Of all certificates that a person has.
   public void revoke(String name) {
     revoked.add(Revocation.newBuilder().setName(name).setAtMillis(Long.MAX_VALUE).build());
+  }
+
+  /// The leader's clock is so far ahead from now on.
+  public void ahead(Duration time) {
+    aheadMillis = time.toMillis();
   }
 
   public void lease(int millis) {
@@ -155,7 +162,7 @@ public final class MembershipDouble
         HeartbeatReply.newBuilder()
             .setNode(node)
             .setIncarnation(incarnation)
-            .setTimeMillis(System.currentTimeMillis())
+            .setTimeMillis(System.currentTimeMillis() + aheadMillis)
             .setLeaseMillis(leaseMillis)
             .setFormatLevel(formatLevel)
             .addMacKeys(

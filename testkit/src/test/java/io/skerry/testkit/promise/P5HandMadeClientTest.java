@@ -39,6 +39,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +54,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 class P5HandMadeClientTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final List<MethodDescriptor<?, ?>> SILENT =
+      List.of(
+          NamespaceServiceGrpc.getStatMethod(),
+          CallServiceGrpc.getCallsMethod(),
+          SessionServiceGrpc.getDelegateMethod());
   private static final int CONNECTIONS = 4;
   private static final int LARGE_CALLS = 8;
   private static final int CALLS_OF_A_CONNECTION = 1_024;
@@ -126,6 +133,42 @@ class P5HandMadeClientTest {
     try (Skerry alice = cluster.connect("alice")) {
       alice.files().makeDirectory("/demo/beside-the-greedy", 0755);
     }
+  }
+
+  @Test
+  void whoIsRevokedKeepsNoPlaceAndGetsNone() throws Exception {
+    ManagedChannel channel = channel(newUser("thief"), leader());
+    Queue<StatusRuntimeException> ends = beginSilent(channel);
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().revokeUser("thief");
+    }
+
+    assertAllEnd(Status.Code.UNAVAILABLE, ends);
+    assertAllEnd(Status.Code.UNAUTHENTICATED, beginSilent(channel));
+  }
+
+  @Test
+  void silentCallsEndWithTheirCertificate() throws Exception {
+    String leader = leader();
+    try (Skerry alice = cluster.connect("alice")) {
+      String token = alice.cluster().createAccessToken("", "", Duration.ofSeconds(15)).text();
+      MutualTls tls = ClientConfig.ofToken(TokenLogin.begin(token, PATIENCE)).tls();
+
+      assertAllEnd(Status.Code.UNAVAILABLE, beginSilent(channel(tls, leader)));
+    }
+  }
+
+  /// @return how they end
+  private static Queue<StatusRuntimeException> beginSilent(ManagedChannel channel) {
+    Queue<StatusRuntimeException> ends = new ConcurrentLinkedQueue<>();
+    SILENT.forEach(method -> begin(channel, method, ends::add));
+    assertAnswered(channel, padded(0)); // so they have arrived
+    return ends;
+  }
+
+  private static void assertAllEnd(Status.Code expected, Queue<StatusRuntimeException> ends) {
+    await().atMost(PATIENCE).until(() -> ends.size() == SILENT.size());
+    ends.forEach(end -> assertEquals(expected, end.getStatus().getCode(), end::toString));
   }
 
   /// Sends the headers of a call and nothing else; gRPC does that for streams only.
