@@ -3,14 +3,21 @@ package io.skerry.metadata.command;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
+import java.util.Optional;
 
 /// A file as a request names it: a start inode and the names to walk from it.
 ///
 /// @param names empty means the start itself
 /// @param follow whether a symbolic link in the last name is followed; those before it always are
 /// @param opened how far the caller has proven to have the start, a file, open
+/// @param expected what the last name must stand for
 public record FileTarget(
-    int namespace, InodeId base, List<Name> names, boolean follow, Opened opened) {
+    int namespace,
+    InodeId base,
+    List<Name> names,
+    boolean follow,
+    Opened opened,
+    Optional<InodeId> expected) {
   /// What a caller has shown of an open of the file.
   public enum Opened {
     /// Nothing: the way there counts.
@@ -41,6 +48,11 @@ public record FileTarget(
     }
   }
 
+  /// One of which nothing is expected.
+  public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow, Opened opened) {
+    this(namespace, base, names, follow, opened, Optional.empty());
+  }
+
   /// One that the caller finds by the way there.
   public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow) {
     this(namespace, base, names, follow, Opened.NO);
@@ -49,6 +61,11 @@ public record FileTarget(
   /// One whose last name means the link itself.
   public FileTarget(int namespace, InodeId base, List<Name> names) {
     this(namespace, base, names, false);
+  }
+
+  /// The same name while it stands for this inode; a link there is not followed.
+  public FileTarget expecting(InodeId inode) {
+    return new FileTarget(namespace, base, names, false, opened, Optional.of(inode));
   }
 
   /// Whether both are names at the end of the same way.

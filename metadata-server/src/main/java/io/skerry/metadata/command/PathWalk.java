@@ -136,6 +136,15 @@ public final class PathWalk {
   }
 
   private Landing walk(FileTarget target, boolean followLast) throws RejectedException {
+    Landing landing = land(target, followLast);
+    if (target.expected().isPresent()
+        && !target.expected().equals(landing.entry().map(Dentry::child))) {
+      throw new RejectedException(ErrorCode.STALE, "The name no longer stands for that file");
+    }
+    return landing;
+  }
+
+  private Landing land(FileTarget target, boolean followLast) throws RejectedException {
     List<Name> names = target.names();
     Inode current = start(target, state.way(Inode.key(target.namespace(), target.base())));
     for (int i = 0; ; i++) {

@@ -51,7 +51,14 @@ final class Translation {
             ErrorCode.NAME_TOO_LONG, "path of more than " + PATH_BYTES_MAX + " bytes");
       }
     }
-    return new FileTarget(namespace.id(), base, names, file.getFollow());
+    FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
+    if (file.getExpected() == 0) {
+      return target;
+    }
+    if (names.isEmpty()) {
+      throw invalid("an inode can be expected of a name only");
+    }
+    return target.expecting(inode(file.getExpected()));
   }
 
   static InodeId inode(long id) {

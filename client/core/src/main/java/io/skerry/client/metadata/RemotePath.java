@@ -8,14 +8,26 @@ import io.skerry.proto.types.Name;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// An absolute path, checked: the namespace and the names below its root, or below an inode. The
 /// root of all namespaces, "/", has an empty namespace.
 ///
 /// @param start empty: the root of the namespace
-public record RemotePath(String namespace, List<String> names, Optional<StartInode> start) {
+/// @param expected not 0: the inode that the last name must stand for
+public record RemotePath(
+    String namespace, List<String> names, Optional<StartInode> start, long expected) {
+  /// Between the last name and what is expected of it; no name has a NUL. By the number, a name
+  /// that a program got from a stranger does not pass for a pin.
+  private static final String PIN = "\0=" + ThreadLocalRandom.current().nextLong() + '=';
+
   public RemotePath {
     names = List.copyOf(names);
+  }
+
+  /// One whose last name may stand for anything.
+  public RemotePath(String namespace, List<String> names, Optional<StartInode> start) {
+    this(namespace, names, start, 0);
   }
 
   /// One from the root of its namespace.
@@ -26,6 +38,19 @@ public record RemotePath(String namespace, List<String> names, Optional<StartIno
   /// Reads "/namespace/a/b", or what {@link #text} has written; doubled and trailing slashes and
   /// "." mean nothing.
   public static RemotePath parse(String text) throws SkerryException {
+    int pin = text.indexOf(PIN);
+    if (pin < 0) {
+      return parseNames(text);
+    }
+    try {
+      long inode = Long.parseLong(text.substring(pin + PIN.length()));
+      return parseNames(text.substring(0, pin)).expecting(inode);
+    } catch (NumberFormatException e) {
+      throw refused(printable(text.substring(0, pin)), "nothing may be added to a pinned path");
+    }
+  }
+
+  private static RemotePath parseNames(String text) throws SkerryException {
     if (!text.startsWith("/")) {
       throw refused(text, "a path begins with /namespace");
     }
@@ -61,6 +86,14 @@ public record RemotePath(String namespace, List<String> names, Optional<StartIno
   /// What an inode of this namespace has below it, whatever leads there.
   public RemotePath from(StartInode inode) {
     return new RemotePath(namespace, List.of(), Optional.of(inode));
+  }
+
+  /// The same while its last name stands for this inode.
+  public RemotePath expecting(long inode) throws SkerryException {
+    if (names.isEmpty() || inode <= 0) {
+      throw refused(toString(), "pinning takes a name in a namespace and the number of an inode");
+    }
+    return new RemotePath(namespace, names, start, inode);
   }
 
   private static SkerryException refused(String path, String why) {
@@ -124,7 +157,8 @@ public record RemotePath(String namespace, List<String> names, Optional<StartIno
         FileRef.newBuilder()
             .setNamespace(namespace)
             .addAllNames(names)
-            .setFollow(links == Links.FOLLOW);
+            .setExpected(expected)
+            .setFollow(links == Links.FOLLOW && expected == 0);
     start.ifPresent(inode -> file.setBase(inode.inode()));
     if (names.isEmpty()) {
       start.ifPresent(inode -> file.setHandle(inode.handle()));
@@ -134,7 +168,8 @@ public record RemotePath(String namespace, List<String> names, Optional<StartIno
 
   /// As {@link #parse} reads it.
   public String text() {
-    return written(start.map(StartInode::text));
+    String text = written(start.map(StartInode::text));
+    return expected == 0 ? text : text + PIN + expected;
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.skerry.client.nio;
 
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
+import io.skerry.client.PinnedPath;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -378,11 +380,13 @@ final class SkerryFileChannel extends FileChannel {
   private void delete() throws IOException {
     try {
       FileSystem files = path.getFileSystem().filesWhileClosing();
-      if (content.is(files.stat(located, Links.FOLLOW))) { // or another file has taken the name
-        files.delete(located);
+      FileStatus there = files.stat(located);
+      // Or another file has taken the name.
+      if (content.is(there.isSymbolicLink() ? files.stat(located, Links.FOLLOW) : there)) {
+        files.delete(PinnedPath.of(located, there.inode()));
       }
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND && e.errorCode() != ErrorCode.STALE) {
         throw Problems.of(e, path);
       }
     }

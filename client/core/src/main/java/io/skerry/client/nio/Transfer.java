@@ -8,6 +8,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Links;
+import io.skerry.client.PinnedPath;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -304,13 +305,16 @@ final class Transfer {
       if (from.stat(sourcePath, Links.KEEP).inode() != original.inode()) {
         return; // it is the copy, if two addresses lead to one cluster; or somebody else's file
       }
+      String copied = PinnedPath.of(sourcePath, original.inode());
       if (original.isDirectory()) {
-        from.removeDirectory(sourcePath);
+        from.removeDirectory(copied);
       } else {
-        from.delete(sourcePath);
+        from.delete(copied);
       }
     } catch (SkerryException e) {
-      throw Problems.of(e, source);
+      if (e.errorCode() != ErrorCode.STALE) {
+        throw Problems.of(e, source);
+      }
     }
   }
 

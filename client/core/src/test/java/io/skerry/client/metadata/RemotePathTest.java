@@ -33,6 +33,15 @@ final class RemotePathTest {
   }
 
   @Test
+  void onlyWhatWasPinnedHereIsPinned() throws SkerryException {
+    RemotePath pinned = RemotePath.parse("/demo/a").expecting(7);
+    assertEquals(pinned, RemotePath.parse(pinned.text()));
+
+    pathsAreRefused(pinned.text() + "/b");
+    pathsAreRefused("/demo/a\0=1=7");
+  }
+
+  @Test
   void aNameOf256BytesIsTooLong() {
     SkerryException e =
         assertThrows(SkerryException.class, () -> RemotePath.parse("/demo/" + "ä".repeat(128)));

@@ -1,0 +1,19 @@
+package io.skerry.client;
+
+import io.skerry.client.metadata.RemotePath;
+
+/// For who looks at a file and then changes, moves or removes it, in a directory where others may
+/// put something else under its name meanwhile (ADR 0125).
+public final class PinnedPath {
+  private PinnedPath() {}
+
+  /// A path for {@link FileSystem} with which a call fails with STALE, and changes nothing, unless
+  /// its last name stands for this inode. A link there is not followed. No name may be added, and
+  /// it is of no use to another process.
+  ///
+  /// @param inode as in {@link FileStatus#inode}
+  /// @throws SkerryException INVALID_ARGUMENT for a path without a name below its namespace
+  public static String of(String path, long inode) throws SkerryException {
+    return RemotePath.parse(path).expecting(inode).text();
+  }
+}
