@@ -26,6 +26,7 @@ public final class Callers {
 
   private final FileSystem own;
   private final Optional<Everybody> everybody;
+  private final ProcessGroups groups = new ProcessGroups();
   private final Map<PosixUser, FileSystem> kept = new ConcurrentHashMap<>();
 
   /// How those who are not one are told apart.
@@ -83,7 +84,8 @@ public final class Callers {
     int gid = header.gid() < 0 ? NOBODY.gid() : header.gid();
     return header.uid() < 0
         ? files(NOBODY)
-        : files(new PosixUser(header.uid(), gid, ProcessGroups.of(header.pid())));
+        : files(
+            new PosixUser(header.uid(), gid, groups.of(header.pid(), header.uid(), header.gid())));
   }
 
   private FileSystem files(PosixUser user) {

@@ -2,25 +2,74 @@ package io.skerry.fuse.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessGroupsTest {
-  @Test
-  void groupsAreReadFromWhatTheKernelSaysOfAProcess() {
-    String status = "Name:\tsh\nUid:\t0\t0\t0\t0\nGroups:\t4 27 4294967294 1000 \nVmPeak:\t7 kB\n";
-    assertEquals(List.of(4, 27, 1000), ProcessGroups.parse(status));
-    assertEquals(List.of(), ProcessGroups.parse("Name:\tsh\nGroups:\t \n"));
+  private static final String POWERLESS = "0000000000000000";
+
+  private final Path proc;
+  private final ProcessGroups groups;
+  private long nanos;
+
+  ProcessGroupsTest(@TempDir Path proc) {
+    this.proc = proc;
+    this.groups = new ProcessGroups(proc, () -> nanos);
   }
 
   @Test
-  void aProcessGetsNoneByItsName() {
-    assertEquals(List.of(4), ProcessGroups.parse("Name:\t\rGroups: 27\nGroups:\t4 \n"));
+  void groupsAreReadFromWhatTheKernelSaysOfAProcess() throws IOException {
+    has(1, "4 27 4294967294 1000", POWERLESS);
+    has(2, "", POWERLESS);
+    assertEquals(List.of(4, 27, 1000), groups.of(1, 5, 5));
+    assertEquals(List.of(), groups.of(2, 5, 5));
+  }
+
+  @Test
+  void aProcessGetsNoneByItsName() throws IOException {
+    says(1, "Name:\t\rGroups: 27\nGroups:\t4 \n");
+    assertEquals(List.of(4), groups.of(1, 5, 5));
   }
 
   @Test
   void aProcessThatIsGoneHasNone() {
-    assertEquals(List.of(), ProcessGroups.of(0));
-    assertEquals(List.of(), ProcessGroups.of(Integer.MAX_VALUE));
+    assertEquals(List.of(), groups.of(0, 5, 5));
+    assertEquals(List.of(), groups.of(Integer.MAX_VALUE, 5, 5));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,5,5,9,4", "1,5,5,10,27", "1025,5,5,0,27", "1,6,5,0,27", "1,5,6,0,27"})
+  void theyAreKeptForAMomentAndForNobodyElse(int thread, int uid, int gid, int millis, int expected)
+      throws IOException {
+    has(1, "4", POWERLESS);
+    assertEquals(List.of(4), groups.of(1, 5, 5));
+
+    has(thread, "27", POWERLESS);
+    nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    assertEquals(List.of(expected), groups.of(thread, uid, gid));
+  }
+
+  @Test
+  void aServerThatMayChangeThemIsLookedAtEachTime() throws IOException {
+    for (int group : List.of(4, 27)) {
+      has(1, String.valueOf(group), "0000000000000040");
+      assertEquals(List.of(group), groups.of(1, 5, 5));
+    }
+  }
+
+  private void has(int thread, String gids, String capabilities) throws IOException {
+    says(thread, "Name:\tsh\nGroups:\t" + gids + " \nCapPrm:\t" + capabilities + "\n");
+  }
+
+  private void says(int thread, String status) throws IOException {
+    Path folder = Files.createDirectories(proc.resolve(String.valueOf(thread)));
+    Files.writeString(folder.resolve("status"), status);
   }
 }
