@@ -244,6 +244,45 @@ class MountForOthersTest {
   }
 
   @Test
+  void nobodyLeadsAChangeOfRootsToAnotherFile() throws Exception {
+    Path folder = mount("admin");
+    assertEquals("", run(folder, 0, "", "umask 077; echo > victim; echo > f; ln -s victim link"));
+    // As lchmod does it.
+    String changing =
+        """
+        python3 -uc "if True:
+          import contextlib, os
+          file = '/proc/self/fd/%d' % os.open('f', os.O_PATH | os.O_NOFOLLOW)
+          print()
+          for i in range(200):
+            with contextlib.suppress(OSError): os.chmod(file, 0o666)"
+        """;
+    Process root = start(folder, 0, "", changing);
+    assertEquals('\n', root.getInputStream().read());
+    while (root.isAlive()) {
+      alice.orElseThrow().files().exchange(remote + "/f", remote + "/link");
+    }
+
+    assertEquals("", ended(root, changing));
+    assertEquals(0600, alice.orElseThrow().files().stat(remote + "/victim").mode());
+  }
+
+  @Test
+  void whoWritesTakesSetIdBitsAwayThoughRootHasOpenedItAfterHim() throws Exception {
+    Path folder = mount("admin");
+    for (String change : List.of("echo x >&3", "perl -e 'truncate STDOUT, 1' >&3")) {
+      assertEquals("", run(folder, 0, "", "echo program > f; chmod 4777 f"));
+      Process stranger = start(folder, STRANGER, "", "exec 3<>f; echo; read go; " + change);
+      assertEquals('\n', stranger.getInputStream().read());
+      assertEquals("", run(folder, 0, "", "exec 3<>f"));
+
+      stranger.getOutputStream().close();
+      assertEquals("", ended(stranger, change));
+      assertEquals(0777, alice.orElseThrow().files().stat(remote + "/f").mode(), change);
+    }
+  }
+
+  @Test
   void onlyWhoMayRunAProgramDoes() throws Exception {
     Path folder = mount("admin");
     assertEquals("", run(folder, alicesNumber, "", "cp /bin/true . && chmod 744 true && ./true"));

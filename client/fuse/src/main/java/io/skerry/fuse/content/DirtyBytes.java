@@ -1,5 +1,6 @@
 package io.skerry.fuse.content;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -57,6 +58,10 @@ final class DirtyBytes {
 
     int length() {
       return length;
+    }
+
+    void copyTo(MemorySegment target) {
+      MemorySegment.copy(MemorySegment.ofArray(content), 0, target, 0, length);
     }
   }
 

@@ -12,7 +12,9 @@ import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// who opened it. Who may read it need not be allowed to write, so the last open for each is kept.
 /// One part of {@link OpenedFile}, which guards it.
 final class FileHold {
+  private static final int SET_ID = 06000;
+
   private final NodeTable nodes;
   private final EarlyOpens early;
   private final Node node;
@@ -29,6 +33,9 @@ final class FileHold {
 
   /// Of everybody: by its name his `fchmod` could be led to another file.
   private final Map<FileSystem, String> ways = new ConcurrentHashMap<>();
+
+  /// The same of opens for writing, which hold whatever becomes of the mode.
+  private final Map<FileSystem, String> waysToWrite = new HashMap<>();
 
   /// The reader that was opened last: the service holds the file while there is one.
   private Optional<FileReader> reader = Optional.empty();
@@ -79,8 +86,8 @@ final class FileHold {
     return last;
   }
 
-  boolean hasMode(int bits) {
-    return last.isPresent() && (last.get().mode() & bits) != 0;
+  boolean setsIds() {
+    return last.isPresent() && (last.get().mode() & SET_ID) != 0;
   }
 
   void seen(FileStatus status) {
@@ -107,6 +114,7 @@ final class FileHold {
     try {
       requireSame(opened.status());
       ways.putIfAbsent(as, opened.byNumber());
+      waysToWrite.put(as, opened.byNumber());
     } catch (FuseFailure e) {
       opened.abort(); // or the right to write that other file would last as long as the mount
       throw e;
@@ -122,7 +130,13 @@ final class FileHold {
 
   void uses(FileSystem as, FileEditor editor) {
     writing = openedBy(as, editor.byNumber());
+    waysToWrite.put(as, editor.byNumber());
     last = Optional.of(editor.status());
+  }
+
+  /// For one who has opened it for writing.
+  String wayToWrite(FileSystem as) {
+    return Objects.requireNonNull(waysToWrite.get(as));
   }
 
   /// One more editor.

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class OpenedFile {
   private static final long WAITING_BYTES_MAX = 4L << 20;
   private static final int WAITING_PIECES_MAX = 512;
-  private static final int SET_ID = 06000;
 
   private final OpenedFiles all;
   private final Node node;
@@ -222,8 +221,7 @@ public final class OpenedFile {
     int got = source == null ? 0 : source.read(position, target.asSlice(0, wanted));
     target.asSlice(got, wanted - got).fill((byte) 0);
     for (Stretch stretch : over) {
-      MemorySegment bytes = MemorySegment.ofArray(stretch.content());
-      MemorySegment.copy(bytes, 0, target, stretch.position() - position, stretch.length());
+      stretch.copyTo(target.asSlice(stretch.position() - position));
     }
     return wanted;
   }
@@ -239,11 +237,12 @@ public final class OpenedFile {
   }
 
   /// Takes over the array. Bytes that are appended go to the end, whatever the position.
-  public synchronized void write(long position, byte[] content, boolean append)
+  public synchronized void write(FileSystem as, long position, byte[] content, boolean append)
       throws SkerryException {
     failures.requireUsable();
-    if (append != appending) {
+    if (append != appending || hold.setsIds()) {
       commit();
+      writers.become(as);
       appending = append;
     }
     if (append) {
@@ -253,7 +252,7 @@ public final class OpenedFile {
     waiting.put(append ? size(0) : position, content);
     all.dirtyBytes.addAndGet(waiting.bytes() - before);
     lastWrite = Instant.now();
-    if (hold.hasMode(SET_ID)) {
+    if (hold.setsIds()) {
       // Whoever looks sees at once that the file is no such program any more.
       commit();
     } else if (waiting.bytes() >= WAITING_BYTES_MAX
@@ -364,8 +363,9 @@ public final class OpenedFile {
   }
 
   /// Commits, then cuts the file or extends it by zeros.
-  public synchronized FileStatus truncate(long size) throws SkerryException {
+  public synchronized FileStatus truncate(FileSystem as, long size) throws SkerryException {
     commit();
+    writers.become(as);
     sticking(
         () -> {
           hold.seen(writers.truncate(size));
@@ -375,8 +375,9 @@ public final class OpenedFile {
   }
 
   /// Commits, then has the content changed.
-  public synchronized void change(ContentChange change) throws SkerryException {
+  public synchronized void change(FileSystem as, ContentChange change) throws SkerryException {
     commit();
+    writers.become(as);
     forgetVersion(committedSize); // it may be made though it fails
     FileAccess access = hold.writer();
     hold.seen(change.make(access.files(), access.path()));

@@ -3,6 +3,7 @@ package io.skerry.fuse.content;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,19 @@ final class Writers {
   void use(FileEditor opened) {
     drop();
     editor = Optional.of(opened);
+  }
+
+  /// Before a change, when all is committed. Whether set-id bits stay depends on who makes it, so
+  /// such a file is not changed as whoever opened it last.
+  ///
+  /// @param as has it open for writing
+  void become(FileSystem as) throws SkerryException {
+    if (hold.setsIds() && hold.writer().files() != as) {
+      CreateOptions options = CreateOptions.defaults().updating().withoutCreating();
+      FileEditor his = as.edit(hold.wayToWrite(as), options);
+      use(his);
+      hold.uses(as, his);
+    }
   }
 
   FileEditor get(boolean appending) throws SkerryException {

@@ -1,5 +1,6 @@
 package io.skerry.fuse.door;
 
+import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
 import io.skerry.fuse.content.FileAccess;
@@ -18,7 +19,8 @@ final class Allocation {
 
   private Allocation() {}
 
-  static void make(OpenedFile file, Operation.Allocate wanted) throws SkerryException, FuseFailure {
+  static void make(OpenedFile file, FileSystem as, Operation.Allocate wanted)
+      throws SkerryException, FuseFailure {
     int kind = wanted.mode() & ~KEEP_SIZE;
     if (kind != 0 && kind != PUNCH_HOLE && kind != ZERO_RANGE) {
       throw new FuseFailure(Errno.EOPNOTSUPP, "mode " + wanted.mode() + " of fallocate");
@@ -28,10 +30,10 @@ final class Allocation {
       requireRoom(file, end - Math.max(wanted.offset(), file.size(0)));
     }
     if ((wanted.mode() & KEEP_SIZE) == 0) {
-      extend(file, end);
+      extend(file, as, end);
     }
     if (kind != 0) {
-      file.change((files, path) -> files.punchHole(path, wanted.offset(), wanted.length()));
+      file.change(as, (files, path) -> files.punchHole(path, wanted.offset(), wanted.length()));
     }
   }
 
@@ -49,9 +51,10 @@ final class Allocation {
     }
   }
 
-  private static void extend(OpenedFile file, long size) throws SkerryException, FuseFailure {
+  private static void extend(OpenedFile file, FileSystem as, long size)
+      throws SkerryException, FuseFailure {
     try {
-      file.change((files, path) -> files.extend(path, size));
+      file.change(as, (files, path) -> files.extend(path, size));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.INVALID_ARGUMENT) {
         throw new FuseFailure(Errno.EOPNOTSUPP, "the metadata servers are too old for fallocate");

@@ -52,7 +52,7 @@ final class AttributeOperations {
     boolean got = seen.isPresent();
     String path = surface.pathToChange(node);
     if (wanted.size().isPresent()) {
-      seen = Optional.of(cut(node, wanted));
+      seen = Optional.of(cut(node, path, wanted));
     }
     if (wanted.uid().isPresent() || wanted.gid().isPresent()) {
       Optional<String> owner = number(wanted.uid());
@@ -72,7 +72,8 @@ final class AttributeOperations {
     reply.known(surface.attributes(node, status));
   }
 
-  private FileStatus cut(Node node, SetAttributes wanted) throws SkerryException, FuseFailure {
+  private FileStatus cut(Node node, String path, SetAttributes wanted)
+      throws SkerryException, FuseFailure {
     long size = wanted.size().orElseThrow();
     if (node.type() == FileType.DIRECTORY) {
       throw new FuseFailure(Errno.EISDIR);
@@ -82,13 +83,12 @@ final class AttributeOperations {
     }
     Optional<OpenedFile> file = surface.opened().of(node);
     if (file.isEmpty()) {
-      return surface.files().truncate(surface.nodes().path(node), size);
+      return surface.files().truncate(path, size);
     }
     if (contents.writes(wanted.handle())) {
-      return file.get().truncate(size);
+      return contents.truncate(wanted.handle().orElseThrow(), size);
     }
     // That somebody has it open for writing is no right of this caller's.
-    String path = surface.path(node);
     FileStatus allowed = surface.files().access(path, WRITE);
     file.get().noticed(allowed);
     return surface.files().truncate(path, size);

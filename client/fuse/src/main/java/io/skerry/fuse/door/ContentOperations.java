@@ -51,6 +51,7 @@ final class ContentOperations {
   ///   (flock, F_OFD_SETLK) never does: its locks end with the handle
   private record Handle(
       OpenedFile file,
+      FileSystem opener,
       Optional<ReadRight> reads,
       boolean writes,
       boolean direct,
@@ -61,7 +62,7 @@ final class ContentOperations {
       boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
       Optional<ReadRight> right = reads ? Optional.of(new ReadRight(file, as)) : Optional.empty();
       return new Handle(
-          file, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
+          file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
     }
 
     void requireReads() throws SkerryException, FuseFailure {
@@ -138,7 +139,7 @@ final class ContentOperations {
     OpenedFile file = opened.created(surface.files(), node, editor);
     if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
       // Somebody else has made it since the kernel looked.
-      file.truncate(0);
+      file.truncate(surface.files(), 0);
     }
     reply.entry(node.id(), surface.attributes(node, status));
     answer(Handle.of(file, surface.files(), reads, true, create.flags()), reply);
@@ -184,12 +185,17 @@ final class ContentOperations {
     }
     byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
     locks.require(handle.file());
-    handle.file().write(write.offset(), content, write.append());
+    handle.file().write(handle.opener(), write.offset(), content, write.append());
     // The kernel is sure to send an FSYNC only after what has gone through its cache.
     if (write.sync() && (handle.direct() || write.uncached())) {
       handle.commit();
     }
     reply.int32(content.length).int32(0);
+  }
+
+  FileStatus truncate(long number, long size) throws SkerryException, FuseFailure {
+    Handle handle = handle(number);
+    return handle.file().truncate(handle.opener(), size);
   }
 
   void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseFailure {
@@ -205,7 +211,7 @@ final class ContentOperations {
     }
     locks.require(source.file());
     locks.require(target.file());
-    reply.copied(RangeCopy.share(source.file(), target.file(), copy));
+    reply.copied(RangeCopy.share(source.file(), target.file(), target.opener(), copy));
   }
 
   void flush(Operation.Flush flush) throws SkerryException, FuseFailure {
@@ -281,8 +287,8 @@ final class ContentOperations {
   }
 
   void allocate(Operation.Allocate allocate) throws SkerryException, FuseFailure {
-    OpenedFile file = handle(allocate.handle()).file();
-    locks.require(file);
-    Allocation.make(file, allocate);
+    Handle handle = handle(allocate.handle());
+    locks.require(handle.file());
+    Allocation.make(handle.file(), handle.opener(), allocate);
   }
 }

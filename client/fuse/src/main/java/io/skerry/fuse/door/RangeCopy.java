@@ -1,6 +1,7 @@
 package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
@@ -34,9 +35,10 @@ final class RangeCopy {
 
   private RangeCopy() {}
 
+  /// @param as has opened the target
   /// @return how many bytes the target has got; 0 at the end of the source
   /// @throws FuseFailure EOPNOTSUPP if the kernel shall copy
-  static long share(OpenedFile source, OpenedFile target, Operation.CopyRange copy)
+  static long share(OpenedFile source, OpenedFile target, FileSystem as, Operation.CopyRange copy)
       throws SkerryException, FuseFailure {
     FileStatus seen = source.commit().orElseThrow();
     long rest = seen.size() - copy.offset();
@@ -51,6 +53,7 @@ final class RangeCopy {
     }
     try {
       target.change(
+          as,
           (files, path) -> {
             String from =
                 source

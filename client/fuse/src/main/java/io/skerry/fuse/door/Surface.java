@@ -4,6 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.KeptFiles;
 import io.skerry.client.KeptStatus;
+import io.skerry.client.PinnedPath;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
@@ -38,17 +39,20 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
   }
 
   /// The same for a change, which must not hit another file that has taken the name since the
-  /// kernel looked. What happens between this look and the change is not seen.
+  /// kernel looked.
   String pathToChange(Node node) throws SkerryException, FuseFailure {
     Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
     if (number.isPresent()) {
       return number.get();
     }
     String path = nodes.path(node);
-    if (node.type() != FileType.DIRECTORY && files.stat(path).inode() != node.inode()) {
+    if (node.type() == FileType.DIRECTORY) {
+      return path;
+    }
+    if (files.stat(path).inode() != node.inode()) { // older servers know no pins
       throw new FuseFailure(Errno.ESTALE);
     }
-    return path;
+    return PinnedPath.of(path, node.inode());
   }
 
   /// A file as the service knows it now.
