@@ -3,7 +3,6 @@ package io.skerry.testkit.cluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,7 +166,7 @@ public final class ServerProcess {
   }
 
   private void signal(String which) {
-    run(List.of("kill", which, Long.toString(running().pid())));
+    Commands.run("kill", which, Long.toString(running().pid()));
   }
 
   private static void awaitExit(Process running, Duration deadline) {
@@ -208,26 +207,5 @@ public final class ServerProcess {
     return recording
         ? List.of("-XX:AOTCacheOutput=" + recordedCache())
         : StartCaches.options(mainClass);
-  }
-
-  /// Runs a command to its end.
-  ///
-  /// @throws IllegalStateException with its output if it fails or takes longer than a minute
-  static String run(List<String> command) {
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(60, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        process.destroyForcibly();
-        throw new IllegalStateException(command.get(0) + " failed: " + output);
-      }
-      return output;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
   }
 }

@@ -120,7 +120,7 @@ final class StartCaches {
         TestJvm.command(
             TestJvm.COMMAND_LINE, List.of(output, "-Xmx256m", "-Duser.home=" + home), List.of()));
     command.addAll(List.of("cp", "/demo/copied", "/demo/copy"));
-    ServerProcess.run(command);
+    Commands.run(command.toArray(String[]::new));
   }
 
   private static void delete(Path tree) throws IOException {

@@ -1,5 +1,6 @@
 package io.skerry.testkit.fault;
 
+import io.skerry.testkit.cluster.Commands;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -45,27 +46,30 @@ public final class PluggedDisk implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     Path kept = directory.resolveSibling(directory.getFileName() + ".kept");
-    RootCommands.run("mkfs.ext4", "-q", "-F", image.toString());
-    RootCommands.run("mkdir", "-p", directory.toString());
-    RootCommands.run("mv", directory.toString(), kept.toString());
-    RootCommands.run("mkdir", directory.toString());
+    Commands.run("mkfs.ext4", "-q", "-F", image.toString());
+    Commands.run("mkdir", "-p", directory.toString());
+    Commands.run("mv", directory.toString(), kept.toString());
+    Commands.run("mkdir", directory.toString());
     PluggedDisk disk = new PluggedDisk(directory, image);
     disk.plugIn();
-    RootCommands.run("cp", "-a", kept + "/.", directory.toString());
-    RootCommands.run("sync", "-f", directory.toString());
-    RootCommands.run("rm", "-r", kept.toString());
+    Commands.run("cp", "-a", kept + "/.", directory.toString());
+    Commands.run("sync", "-f", directory.toString());
+    Commands.run("rm", "-r", kept.toString());
     return disk;
   }
 
   /// From now on nothing reaches the disk, and whoever uses it gets errors.
   public void cut() {
-    RootCommands.run("perl", "-e", CUT, directory.toString());
+    Commands.run("perl", "-e", CUT, directory.toString());
   }
 
   /// From now on every write waits, until {@link #goOn}: what a disk does that is about to fail.
   public void hang() {
     try {
-      Process process = RootCommands.start("bash", "-c", HANG, directory.toString());
+      Process process =
+          new ProcessBuilder("bash", "-c", HANG, directory.toString())
+              .redirectErrorStream(true)
+              .start();
       hanging = Optional.of(process);
       if (process.getInputStream().read() != 'h') {
         throw new IllegalStateException(directory + " cannot be frozen");
@@ -91,19 +95,19 @@ public final class PluggedDisk implements AutoCloseable {
 
   /// Takes all room that is left, until {@link #free}.
   public void fill() {
-    RootCommands.run("bash", "-c", FILL, directory.resolve(FILLING).toString());
+    Commands.run("bash", "-c", FILL, directory.resolve(FILLING).toString());
   }
 
   public void free() {
-    RootCommands.run("rm", directory.resolve(FILLING).toString());
+    Commands.run("rm", directory.resolve(FILLING).toString());
   }
 
   /// Brings the disk back as it was when its power was cut. No process may use it any more.
   public void plugIn() {
     if (mounted) {
-      RootCommands.run("umount", directory.toString());
+      Commands.run("umount", directory.toString());
     }
-    RootCommands.run("mount", "-o", "loop", image.toString(), directory.toString());
+    Commands.run("mount", "-o", "loop", image.toString(), directory.toString());
     mounted = true;
   }
 
@@ -111,6 +115,6 @@ public final class PluggedDisk implements AutoCloseable {
   @Override
   public void close() {
     goOn();
-    RootCommands.run("umount", "-l", directory.toString());
+    Commands.run("umount", "-l", directory.toString());
   }
 }

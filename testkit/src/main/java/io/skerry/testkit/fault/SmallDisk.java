@@ -1,5 +1,6 @@
 package io.skerry.testkit.fault;
 
+import io.skerry.testkit.cluster.Commands;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -37,8 +38,8 @@ public final class SmallDisk implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    RootCommands.run("mount", "-t", type, "-o", options, "skerry", directory.toString());
-    RootCommands.run("mkdir", directory + "/lost+found");
+    Commands.run("mount", "-t", type, "-o", options, "skerry", directory.toString());
+    Commands.run("mkdir", directory + "/lost+found");
     return new SmallDisk(directory);
   }
 
@@ -48,10 +49,10 @@ public final class SmallDisk implements AutoCloseable {
       return mount(directory, mebibytes);
     }
     Path kept = directory.resolveSibling(directory.getFileName() + ".kept");
-    RootCommands.run("mv", directory.toString(), kept.toString());
+    Commands.run("mv", directory.toString(), kept.toString());
     SmallDisk disk = mount(directory, mebibytes);
-    RootCommands.run("cp", "-a", kept + "/.", directory.toString());
-    RootCommands.run("rm", "-r", kept.toString());
+    Commands.run("cp", "-a", kept + "/.", directory.toString());
+    Commands.run("rm", "-r", kept.toString());
     return disk;
   }
 
@@ -98,6 +99,6 @@ public final class SmallDisk implements AutoCloseable {
   /// Detaches it at once, so that no process that a failed test has left behind keeps it.
   @Override
   public void close() {
-    RootCommands.run("umount", "-l", directory.toString());
+    Commands.run("umount", "-l", directory.toString());
   }
 }
