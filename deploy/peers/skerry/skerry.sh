@@ -37,7 +37,7 @@ conf() {
   echo "$D/conf-client:$(connector)"
 }
 uri() { if [ $DOOR = mount ]; then echo "$M"; else echo "skerry://$(field cluster | head -n 1)/"; fi; }
-pids() { field pid >"$D/pids"; [ $DOOR != mount ] || pgrep -f "mount /demo $M" >>"$D/pids"; echo "$D/pids"; }
+pids() { field pid >"$D/pids"; [ $DOOR != mount ] || pgrep -f "Main mount .*/demo $M\$" >>"$D/pids"; echo "$D/pids"; }
 clean() { ! grep -qF " $M " /proc/mounts || skerry unmount "$M" || umount -l "$M"; skerry dev wipe >/dev/null 2>&1; rm -rf "$D"; }
 case "$1" in
   start) start;;
