@@ -167,12 +167,12 @@ final class AnswerCache {
   }
 
   /// Keeps the entries of a page if nothing has come in between; before {@link #answered}.
-  void listed(Question question, ListReply page, Duration life) {
+  void listed(Question question, ListReply page) {
     List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.key.question(), page);
     synchronized (this) {
       Delegated granted = granted(question, Optional.of(ListedEntries.grant(page)));
       if (granted.getInodesCount() > 0) {
-        Term term = term(question, granted, life);
+        Term term = term(question, granted, Cacheable.STAT.life());
         parts.forEach(
             part ->
                 answers.put(question.keyOf(part.question()), part.answer(), part.marks(), term));
@@ -213,6 +213,7 @@ final class AnswerCache {
 
   /// What has gone since this was called last, by grants.
   synchronized List<Delegated> takeForgotten() {
+    answers.expire(nanoClock.getAsLong());
     return told(answers.marks().takeForgotten());
   }
 

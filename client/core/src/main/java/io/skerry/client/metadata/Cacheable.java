@@ -64,10 +64,12 @@ public record Cacheable<Q extends Message, R extends Message>(
           STAT.delegated(),
           STAT.absent());
 
+  /// A page ends well before the entries that came with it: who is given it will look at these
+  /// next, and would have to ask for each.
   public static final Cacheable<ListRequest, ListReply> LIST =
       new Cacheable<>(
           NamespaceServiceGrpc.getListMethod(),
-          NAMES,
+          NAMES.dividedBy(2),
           (request, lease) -> request.toBuilder().setDelegationLease(lease).setApart(true).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),

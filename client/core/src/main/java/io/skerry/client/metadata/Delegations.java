@@ -173,7 +173,7 @@ public final class Delegations implements AutoCloseable {
       R answer = call(scope, asker, kind.method(), message);
       Optional<Delegated> delegated = kind.delegated().apply(answer);
       if (answer instanceof ListReply page) {
-        scope.cache().listed(asked, page, kind.life());
+        scope.cache().listed(asked, page);
       }
       Optional<Message> place = place(kind, question);
       if (place.isPresent() && answer instanceof StatReply found && found.hasPlace()) {

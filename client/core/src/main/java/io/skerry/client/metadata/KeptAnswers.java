@@ -31,6 +31,9 @@ final class KeptAnswers {
   /// Answers of one topic. Somebody may choose names that all have the same.
   static final int TOPIC_MAX = 32;
 
+  /// At a time: a renewal waits for it.
+  private static final int EXPIRED_MAX = 2_000;
+
   private final long bytesMax;
 
   /// By [AnswerKey#topic]; the lists are immutable.
@@ -139,6 +142,18 @@ final class KeptAnswers {
       } else {
         remove(oldest);
       }
+    }
+  }
+
+  /// Removes some that are too old to be given: the service delegates only so much to all clients.
+  /// One that stands behind a younger one goes with that.
+  void expire(long nowNanos) {
+    for (int count = 0; count < EXPIRED_MAX && !byAge.isEmpty(); count++) {
+      Kept oldest = byAge.iterator().next();
+      if (oldest.term.freshUntilNanos() - nowNanos > 0) {
+        return;
+      }
+      remove(oldest);
     }
   }
 

@@ -65,6 +65,18 @@ class AnswerCacheTest {
   }
 
   @Test
+  void whatIsTooOldIsGivenBackThoughNobodyAsksForIt() {
+    lease(Duration.ofHours(1));
+    keep("old", 5, 1);
+    pass(LIFE.dividedBy(2));
+    keep("young", 6, 2);
+    pass(LIFE.dividedBy(2));
+
+    assertEquals(on(1, 5L).stream().toList(), cache.takeForgotten());
+    assertEquals(Optional.of(answer(6)), found(question("young")));
+  }
+
+  @Test
   void eachOfManyUsersHasHisOwnAnswerAndOneRecallEndsAll() {
     lease(Duration.ofMillis(300));
     for (int uid = 1; uid <= 100; uid++) {

@@ -17,14 +17,15 @@ import org.junit.jupiter.api.Test;
 /// P2 for what a listing of directory 2, with the files 5 and 6, says of single entries.
 class ListedEntriesTest {
   private static final long WAY = 1L << 62;
-  private static final Duration LIFE = Duration.ofSeconds(20);
+  private static final Duration LIFE = Cacheable.LIST.life();
 
-  private final AnswerCache cache = new AnswerCache(1 << 20, Duration.ZERO, () -> 0);
+  private long now;
+  private final AnswerCache cache = new AnswerCache(1 << 20, Duration.ZERO, () -> now);
   private final RemotePath directory = new RemotePath("demo", List.of()).from(new StartInode(2));
   private final AnswerCache.Question asked;
 
   ListedEntriesTest() {
-    cache.begun(7, 1);
+    cache.begun(7, Long.MAX_VALUE);
     asked =
         cache.ask(OWN.key(ListRequest.newBuilder().setDirectory(directory.reference()).build()));
   }
@@ -37,7 +38,7 @@ class ListedEntriesTest {
     for (long inode : List.of(5L, 6L)) {
       page.addEntriesBuilder().setName("f" + inode).getAttributesBuilder().setInode(inode);
     }
-    cache.listed(asked, page.build(), LIFE);
+    cache.listed(asked, page.build());
     cache.answered(asked, page.build(), Cacheable.LIST.delegated().apply(page.build()), LIFE);
   }
 
@@ -49,6 +50,13 @@ class ListedEntriesTest {
     return cache
         .find(OWN.key(StatRequest.newBuilder().setFile(directory.child(name).reference()).build()))
         .isPresent();
+  }
+
+  @Test
+  void whoIsGivenAnOldPageHasTimeToLookAtItsEntries() {
+    answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
+    now += LIFE.plusSeconds(9).toNanos();
+    assertEquals(List.of("f5", "f6"), known());
   }
 
   @Test
