@@ -45,6 +45,9 @@ final class RoomMaker implements AutoCloseable {
   /// After a start nobody knows.
   private volatile boolean deleted = true;
 
+  /// Whether the last pass was of the first kind.
+  private volatile boolean dropping;
+
   private volatile boolean mayMove;
   private volatile long endedNanos = System.nanoTime();
   private volatile long restNanos;
@@ -91,11 +94,12 @@ final class RoomMaker implements AutoCloseable {
   }
 
   /// First drops the files of which nothing is left, which costs no room; then, the next time,
-  /// moves what is left in others.
+  /// moves what is left in others, even if deletions go on.
   void pass() {
     long began = System.nanoTime();
     try {
-      if (deleted) {
+      dropping = deleted && !(dropping && mayMove && leftOver());
+      if (dropping) {
         deleted = false;
         merge(0, BottommostLevelCompaction.kIfHaveCompactionFilter);
       } else {

@@ -13,8 +13,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.FlushOptions;
 
 /// What a full node gets back when small files are deleted, though nobody writes any more.
@@ -26,8 +27,9 @@ final class RoomMakerTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void deletedSmallChunksLeaveTheDisk() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletedSmallChunksLeaveTheDisk(boolean deletionsGoOn) throws Exception {
     try (DataDirectory data = DataDirectory.open(folder, "c1", "s1", Clock.systemUTC())) {
       RocksChunkStore store = data.store();
       for (int file = 0; file < FILES; file++) {
@@ -45,6 +47,10 @@ final class RoomMakerTest {
       room.pass();
       assertEquals(0.75, (double) blobBytes() / full, 0.01, "files of which nothing is left");
       store.gather(true);
+      room.mayMove(true);
+      if (deletionsGoOn) {
+        room.deleted();
+      }
       room.pass();
       assertEquals(0.3, (double) blobBytes() / full, 0.01, "and the rest of the others");
       for (ChunkKey key :
