@@ -43,6 +43,9 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   /// Marked areas in which nothing is found to do, for one call.
   private static final int LOOKS_MAX = 16;
 
+  /// Compaction goes first, but may never be done: databases make pieces all the time.
+  private static final int CODING_FIRST_ONE_IN = 4;
+
   private final Access access;
   private final GroupCalls calls;
   private final Mutations mutations;
@@ -79,6 +82,12 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
                   && calls.readApplied(replica, view -> desk.waiting(view, mutations.nowMillis())))
               || coding.waiting(replica);
       return TakeTaskReply.newBuilder().setWaiting(waiting).setNextMillis(NEXT_MILLIS).build();
+    }
+    if (random.nextInt(CODING_FIRST_ONE_IN) == 0 && coding.waiting(replica)) {
+      Optional<TakeTaskReply> task = coding.take(replica, caller, request);
+      if (task.isPresent()) {
+        return task.get();
+      }
     }
     for (int look = 0; look < LOOKS_MAX; look++) {
       Optional<Fragmented> area =
