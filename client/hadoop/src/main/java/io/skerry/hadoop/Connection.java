@@ -30,6 +30,7 @@ final class Connection implements AutoCloseable {
   private static final int THREADS = 8;
   private static final int QUEUE = 1_024;
   private static final long IDLE_SECONDS = 10;
+  private static final long POLICY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Skerry skerry;
   private final String user;
@@ -37,6 +38,7 @@ final class Connection implements AutoCloseable {
   private final ThreadPoolExecutor workers;
   private final Map<String, NamespaceStatus> namespaces = new ConcurrentHashMap<>();
   private final Closing closing;
+  private volatile long askedNanos = System.nanoTime();
 
   /// @param owner whose end closes this at the latest
   Connection(Object owner, ClientConfig config) {
@@ -100,13 +102,28 @@ final class Connection implements AutoCloseable {
   }
 
   /// Copies of each chunk of a namespace, as its policy asks; 1 for one that is not known. Policies
-  /// are asked for once.
+  /// are asked for again after a minute, while the last answer counts.
   int copies(String namespace) throws SkerryException {
     if (!namespace.isEmpty() && !namespaces.containsKey(namespace)) {
-      skerry.cluster().namespaces().forEach(known -> namespaces.put(known.name(), known));
+      askForPolicies();
+    } else if (System.nanoTime() - askedNanos > POLICY_NANOS) {
+      askedNanos = System.nanoTime();
+      workers.execute(this::askAgain);
     }
     NamespaceStatus found = namespaces.get(namespace);
     return found == null ? 1 : found.copies();
+  }
+
+  private void askForPolicies() throws SkerryException {
+    skerry.cluster().namespaces().forEach(known -> namespaces.put(known.name(), known));
+  }
+
+  private void askAgain() {
+    try {
+      askForPolicies();
+    } catch (SkerryException | IllegalStateException e) {
+      // The next minute will do; or this is closed.
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.skerry.testkit.contract;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,6 +17,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -36,6 +38,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -147,6 +150,21 @@ abstract class NioChannels {
     assertThrows(
         IOException.class,
         () -> FileChannel.open(root().resolve("modes-link"), LinkOption.NOFOLLOW_LINKS));
+  }
+
+  @Test
+  void aLockThatEndsWithItsChannelLeavesNothing() throws Exception {
+    WeakReference<FileLock> lock;
+    try (FileChannel channel = FileChannel.open(file("left", 10), StandardOpenOption.WRITE)) {
+      lock = new WeakReference<>(channel.lock());
+    }
+    await()
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              System.gc();
+              return lock.refersTo(null);
+            });
   }
 
   @Test

@@ -78,6 +78,16 @@ final class ChannelLocks {
     known.add(wanted);
   }
 
+  /// A channel was closed, and its locks have ended with it.
+  synchronized void closed(Content content) {
+    if (!byFile.isEmpty()) {
+      String file = content.lockKey();
+      List.copyOf(byFile.getOrDefault(file, List.of())).stream()
+          .filter(lock -> !lock.acquiredBy().isOpen())
+          .forEach(lock -> leave(file, lock));
+    }
+  }
+
   private synchronized void leave(String file, SkerryFileLock lock) {
     List<SkerryFileLock> known = byFile.get(file);
     if (known != null) {

@@ -365,6 +365,7 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   protected void implCloseChannel() throws IOException {
     path.getFileSystem().ended(this);
+    path.getFileSystem().locks().closed(content);
     try {
       content.close();
     } catch (SkerryException e) {
