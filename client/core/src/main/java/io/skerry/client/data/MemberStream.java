@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErrorTrailer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// One chunk on its way to one member, in frames or in one message. All state is guarded by the
@@ -19,6 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// a time, for the connection copies them then.
 final class MemberStream<M extends MessageLite>
     implements ClientResponseObserver<BulkMessage<M>, Receipt> {
+  /// Nodes end a stream on which nothing has come for longer than this; that is not their fault.
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private final ChunkMember member;
   private final ChunkUpload upload;
 
@@ -224,7 +228,10 @@ final class MemberStream<M extends MessageLite>
   @Override
   public void onError(Throwable cause) {
     synchronized (upload.monitor()) {
-      over(Failures.words(cause), ErrorTrailer.detail(cause).map(Failures::blames).orElse(true));
+      boolean paused = drained() && !awaitsReceipt() && idleNanos() > PAUSE_NANOS;
+      over(
+          Failures.words(cause),
+          ErrorTrailer.detail(cause).map(why -> !paused && Failures.blames(why)).orElse(true));
     }
   }
 
