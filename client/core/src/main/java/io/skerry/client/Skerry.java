@@ -5,6 +5,7 @@ import io.skerry.client.data.BlockCache;
 import io.skerry.client.data.BlockMemory;
 import io.skerry.client.data.ContentCalls;
 import io.skerry.client.data.DataContext;
+import io.skerry.client.data.Leftovers;
 import io.skerry.client.data.MemoryBudget;
 import io.skerry.client.data.OpenFiles;
 import io.skerry.client.data.PreparedFiles;
@@ -37,6 +38,7 @@ public final class Skerry implements AutoCloseable {
   private final Optional<Delegations> delegations;
   private final OpenFiles openFiles;
   private final StorageNodes nodes;
+  private final Leftovers leftovers;
   private final FileSystem files;
   private final ClusterAdmin cluster;
   private final WorkerTasks tasks;
@@ -54,13 +56,15 @@ public final class Skerry implements AutoCloseable {
     nodes = new StorageNodes(channels, config.site(), config.rack());
     MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
     AdminCalls admin = new AdminCalls(calls);
-    ContentCalls content = new ContentCalls(calls);
+    leftovers = new Leftovers(calls);
+    ContentCalls content = new ContentCalls(calls, leftovers);
     openFiles = new OpenFiles(content);
     DataContext data =
         new DataContext(
             content,
             openFiles,
-            new PreparedFiles(content),
+            new PreparedFiles(content, leftovers),
+            leftovers,
             new BatchWriters(config.memoryBytes()),
             nodes,
             new MemoryBudget(config.memoryBytes()),
@@ -141,6 +145,7 @@ public final class Skerry implements AutoCloseable {
   public void close() {
     renewal.ifPresent(CertificateRenewal::close);
     openFiles.close();
+    leftovers.close();
     delegations.ifPresent(Delegations::close);
     sessions.close();
     channels.close();

@@ -1,11 +1,9 @@
 package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.OutcomeRecord;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -77,14 +75,8 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   private int endAllocations(Overlay state) {
     int rows = 0;
     for (Allocation allocation : state.scan(Allocation.of(session), ROWS_MAX / 2)) {
-      state.delete(allocation.key());
+      ReleaseAllocations.release(state, allocation, nowMillis);
       rows += 2;
-      if (allocation.isFileKey()) {
-        FileContent.forgetFile(state, allocation.namespace(), allocation.chunk().low());
-      } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
-        PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
-        GarbageRows.note(state, allocation.chunk(), group, nowMillis);
-      }
     }
     return rows;
   }

@@ -18,6 +18,7 @@ public sealed interface NamespaceCommand extends Command
         MakeSymbolicLink,
         OpenForWrite,
         PunchHole,
+        ReleaseAllocations,
         ReleaseLocks,
         RemoveDirectory,
         RemoveExtendedAttribute,
@@ -55,6 +56,7 @@ public sealed interface NamespaceCommand extends Command
       case TakeLock it -> it.target().namespace();
       case Truncate it -> it.target().namespace();
       case Unlink it -> it.target().namespace();
+      case ReleaseAllocations it -> it.namespace();
       case CloseForWrite it -> it.namespace();
       case CommitFile it -> it.namespace();
       case EmptyTrash it -> it.namespace();

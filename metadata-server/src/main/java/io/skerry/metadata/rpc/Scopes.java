@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.command.ReleaseLocks;
 import io.skerry.metadata.command.RevokeAccessToken;
 import io.skerry.metadata.command.TakeLock;
@@ -62,6 +63,7 @@ final class Scopes {
   static boolean harmless(Command command) {
     return command instanceof ReleaseLocks
         || command instanceof CloseForWrite
+        || command instanceof ReleaseAllocations
         || (command instanceof TakeLock take && !take.wish().exclusive());
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.OpenSession;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.membership.RootRows;
@@ -24,6 +25,7 @@ import io.skerry.proto.rpc.HoldFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.ReleaseAllocationsRequest;
 import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -40,6 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// groups begin or cease to wait for the session.
 public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
   private static final int CLOSED_MAX = 1_000;
+  private static final int RELEASED_MAX = 1_000;
   private static final int UNCOMMITTED_MAX = 4_096;
 
   private final Access access;
@@ -192,8 +195,35 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
             request.getId().getSession(),
             place.namespace().id(),
             request.getInodesList().stream().map(Translation::inode).toList());
+    submit(new Mutations.Order(place, caller, request.getId(), command), call);
+  }
+
+  @Override
+  public void releaseAllocations(
+      ReleaseAllocationsRequest request, StreamObserver<MutationReply> observer) {
+    Answers.begin(observer, "ReleaseAllocations", call -> release(request, call));
+  }
+
+  private void release(ReleaseAllocationsRequest request, Answers.Open<MutationReply> call) {
+    if (Math.max(request.getChunksCount(), request.getKeysCount()) > RELEASED_MAX) {
+      throw Translation.invalid("at most " + RELEASED_MAX + " chunks and as many keys at once");
+    }
+    Access.Place place = access.place(request.getNamespace());
+    Caller caller = access.caller();
+    ReleaseAllocations command =
+        new ReleaseAllocations(
+            mutations.nowMillis(),
+            caller,
+            request.getId().getSession(),
+            place.namespace().id(),
+            request.getChunksList().stream().map(Translation::chunk).toList(),
+            request.getKeysList());
+    submit(new Mutations.Order(place, caller, request.getId(), command), call);
+  }
+
+  private void submit(Mutations.Order order, Answers.Open<MutationReply> call) {
     mutations.submit(
-        new Mutations.Order(place, caller, request.getId(), command),
+        order,
         call,
         (applied, view) -> MutationReply.newBuilder().setIndex(applied.index()).build());
   }

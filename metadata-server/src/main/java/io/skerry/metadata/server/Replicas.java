@@ -5,6 +5,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
 import io.skerry.metadata.command.DeleteTree;
 import io.skerry.metadata.command.EmptyTrash;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.command.ReleaseLocks;
 import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.Submission;
@@ -135,6 +136,7 @@ final class Replicas {
         || command instanceof DeleteTree
         || command instanceof EmptyTrash
         || command instanceof CloseForWrite
+        || command instanceof ReleaseAllocations
         || command instanceof ReleaseLocks;
   }
 }

@@ -233,6 +233,29 @@ class CommitFileTest {
   }
 
   @Test
+  void p6OnlyWhatTheSessionHoldsStillBecomesGarbageWhenItIsReleased() {
+    List<ChunkId> own = scene.chunks(ALICE, session, 2);
+    ChunkId bobs = scene.chunks(BOB, scene.session(BOB), 1).getFirst();
+    scene.done(scene.commit(ALICE, session, file, scene.written(session, own.get(0), 0, 5, 3)));
+    CommitFile late =
+        scene.commit(ALICE, session, file, scene.written(session, own.get(1), 5, 5, 3));
+    List<ChunkId> all = List.of(own.get(0), own.get(1), bobs);
+    List<Long> keys = scene.fileKeys(ALICE, session, 1);
+
+    scene.rejected(
+        ErrorCode.SESSION_LOST, new ReleaseAllocations(0, BOB, session, NAMESPACE, all, keys));
+    scene.done(new ReleaseAllocations(0, ALICE, session, NAMESPACE, all, keys));
+
+    assertEquals(
+        List.of(own.get(1)),
+        scene.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
+    assertEquals(
+        List.of(bobs),
+        scene.store().all(Allocation.class).stream().map(Allocation::chunk).toList());
+    scene.rejected(ErrorCode.NOT_ALLOCATED, late);
+  }
+
+  @Test
   void p5TheRightToWriteEndsWithTheLastOpen() {
     long bobs = scene.session(BOB);
     CloseForWrite close = new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id()));

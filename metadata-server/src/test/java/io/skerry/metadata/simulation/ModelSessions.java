@@ -9,6 +9,7 @@ import static io.skerry.proto.types.ErrorCode.STALE_EPOCH;
 
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.NewChunk;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
@@ -104,6 +105,12 @@ final class ModelSessions {
   void close(CloseForWrite c) {
     List<Long> opens = writing.getOrDefault(c.session(), new ArrayList<>());
     c.inodes().forEach(inode -> opens.remove(Long.valueOf(inode.value())));
+  }
+
+  void release(ReleaseAllocations c) {
+    c.chunks()
+        .forEach(chunk -> chunks.getOrDefault(c.session(), new TreeSet<>()).remove(chunk.low()));
+    c.keys().forEach(keys.getOrDefault(c.session(), new TreeSet<>())::remove);
   }
 
   boolean holds(long session, long inode) {

@@ -32,6 +32,7 @@ import io.skerry.metadata.command.NamespaceCommand;
 import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.OpenForWrite;
 import io.skerry.metadata.command.PunchHole;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.command.ReleaseLocks;
 import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.RemoveExtendedAttribute;
@@ -101,6 +102,7 @@ final class ModelTree {
         case RemoveExtendedAttribute c -> attributes.removeAttribute(c);
         case CreateFile c -> createFile(c, outcome);
         case OpenForWrite c -> openForWrite(c, outcome);
+        case ReleaseAllocations c -> sessions.release(c);
         case CloseForWrite c -> sessions.close(c);
         case CommitFile c -> commit(c);
         case CloneFile c -> clones.file(c, outcome);

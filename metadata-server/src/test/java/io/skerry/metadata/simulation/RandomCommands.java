@@ -21,6 +21,7 @@ import io.skerry.metadata.command.NamespaceCommand;
 import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.OpenForWrite;
 import io.skerry.metadata.command.PunchHole;
+import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.command.RemoveDirectory;
 import io.skerry.metadata.command.Rename;
 import io.skerry.metadata.command.Scene;
@@ -41,6 +42,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Draws commands that mostly make sense in the model's present tree, and sometimes do not.
 final class RandomCommands {
@@ -112,7 +114,7 @@ final class RandomCommands {
               : new Unlink(now, caller, at.some(FileType.SYMBOLIC_LINK));
       case 19, 20, 21 -> content(now, caller, session);
       case 22, 23, 24, 25 -> beside(now, caller);
-      case 26 -> reopen(now, caller);
+      case 26 -> chance(4) ? release(caller, session) : reopen(now, caller);
       case 27 -> chance(2) ? reopen(now, caller) : close(caller, session);
       case 28, 29, 30 -> locks.next(caller, session, living, at);
       case 31, 32 -> trash.next(now, caller, at);
@@ -132,6 +134,22 @@ final class RandomCommands {
             .map(node -> new InodeId(node.id))
             .toList();
     return new CloseForWrite(caller, session, Scene.NAMESPACE, some);
+  }
+
+  /// With the number before each, which may be committed or another session's.
+  private NamespaceCommand release(Caller caller, long session) {
+    List<ChunkId> chunks =
+        mine(session).stream()
+            .flatMap(own -> Stream.of(own - 1, own))
+            .map(number -> ChunkId.of(Scene.INCARNATION, 1, number))
+            .toList();
+    List<Long> keys =
+        model.sessions.keys(session).stream()
+            .limit(1)
+            .flatMap(own -> Stream.of(own - 1, own))
+            .toList();
+    return new ReleaseAllocations(
+        scene.nowMillis(), caller, session, Scene.NAMESPACE, chunks, keys);
   }
 
   private long size() {

@@ -2,12 +2,17 @@ package io.skerry.client.data;
 
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Chunks allocated ahead for one writer, in batches that grow while the file does.
 final class ChunkSupply {
@@ -16,9 +21,16 @@ final class ChunkSupply {
   private final DataContext context;
   private final RemotePath path;
   private final Deque<PlacedChunk> ready = new ArrayDeque<>();
+
+  /// Those that were taken and are in no commit yet.
+  private final Map<ChunkId, PlacedChunk> taken = new HashMap<>();
+
   private final Uploads uploads;
   private final int minCopies;
   private int nextBatch = 1;
+
+  /// The session of what is stored and not yet committed; 0: nothing is.
+  private long storedIn;
 
   ChunkSupply(DataContext context, RemotePath path, WriteHandle handle) {
     this.context = context;
@@ -39,23 +51,63 @@ final class ChunkSupply {
   PlacedChunk take(Set<Integer> failed) throws SkerryException {
     Set<Integer> avoid = new TreeSet<>(failed);
     avoid.addAll(context.nodes().suspects());
-    while (!ready.isEmpty()) {
-      PlacedChunk next = ready.remove();
-      if (usable(next) && wellMembers(next, avoid) >= minCopies) {
-        return next;
-      }
+    if (!skipTo(next -> wellMembers(next, avoid) >= minCopies)) {
+      allocate(avoid);
     }
-    allocate(avoid);
-    return ready.remove();
+    return takeNext();
   }
 
   /// A chunk for what the metadata service keeps itself: where else it could go does not matter.
   PlacedChunk takeInline() throws SkerryException {
-    ready.removeIf(chunk -> !usable(chunk));
-    if (ready.isEmpty()) {
+    if (!skipTo(next -> true)) {
       allocated(context.calls().allocate(path, nextBatch, Set.of(), /* small= */ true));
     }
-    return ready.remove();
+    return takeNext();
+  }
+
+  /// @return whether one is left
+  private boolean skipTo(Predicate<PlacedChunk> wanted) {
+    for (PlacedChunk next = ready.peek(); next != null; next = ready.peek()) {
+      if (!usable(next)) {
+        nextBatch = 1; // the file grows too slowly for more
+      } else if (wanted.test(next)) {
+        return true;
+      }
+      context.leftovers().add(path.namespace(), ready.remove());
+    }
+    return false;
+  }
+
+  private PlacedChunk takeNext() {
+    PlacedChunk next = ready.remove();
+    taken.put(next.chunk(), next);
+    return next;
+  }
+
+  /// Storage nodes have confirmed one.
+  ///
+  /// @throws SkerryException NOT_ALLOCATED if earlier ones have gone with their session. The commit
+  ///   would say so, too, but perhaps days later
+  void stored(PlacedChunk chunk) throws SkerryException {
+    if (storedIn != 0 && storedIn != chunk.session()) {
+      String why =
+          ": what was written since the last commit has gone with its session; write it again";
+      throw new SkerryException(ErrorCode.NOT_ALLOCATED, path.toString(), path + why);
+    }
+    storedIn = chunk.session();
+  }
+
+  void committed(List<NewChunk> chunks) {
+    chunks.forEach(
+        it -> taken.remove(new ChunkId(it.getChunk().getHigh(), it.getChunk().getLow())));
+  }
+
+  /// All that were taken are committed, or never will be.
+  void clear() {
+    taken.values().forEach(chunk -> context.leftovers().add(path.namespace(), chunk));
+    taken.clear();
+    uploads.clear();
+    storedIn = 0;
   }
 
   /// Gives back what no storage node has heard of; nothing is taken any more.

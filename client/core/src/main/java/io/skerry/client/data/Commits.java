@@ -191,7 +191,10 @@ final class Commits {
 
   private ContentCalls.Committed send(List<NewChunk> chunks, GivenAttributes given, boolean closes)
       throws SkerryException {
-    return status.isEmpty() ? create(chunks, given) : change(chunks, given, closes);
+    ContentCalls.Committed done =
+        status.isEmpty() ? create(chunks, given) : change(chunks, given, closes);
+    supply.committed(chunks);
+    return done;
   }
 
   /// Stores elsewhere what the service was to keep.

@@ -44,8 +44,8 @@ public final class ContentCalls {
   private final MetadataCalls calls;
   private final SpareChunks spares;
 
-  public ContentCalls(MetadataCalls calls) {
-    this(calls, new SpareChunks());
+  public ContentCalls(MetadataCalls calls, Leftovers leftovers) {
+    this(calls, new SpareChunks(leftovers::add));
   }
 
   private ContentCalls(MetadataCalls calls, SpareChunks spares) {

@@ -256,7 +256,7 @@ public final class ContentWriter {
 
   private void commit(GivenAttributes given) throws SkerryException, InterruptedException {
     commits.commit(stored, given, closed && hold.end());
-    commits.supply().uploads().clear();
+    commits.supply().clear();
     stored.clear();
     written.clear();
   }
@@ -333,7 +333,7 @@ public final class ContentWriter {
   private void abandonChunks() {
     filling.ifPresent(PendingChunk::abandon);
     waiting.ifPresent(PendingChunk::abandon);
-    commits.supply().uploads().clear();
+    commits.supply().clear();
     filling = Optional.empty();
     waiting = Optional.empty();
   }
@@ -341,6 +341,9 @@ public final class ContentWriter {
   private void discard() {
     commits.supply().end();
     abandonChunks();
+    if (commits.status().isEmpty()) {
+      context.leftovers().addKey(path.namespace(), handle);
+    }
     if (!staysIfNew) {
       // While it is held here, the service can tell whether others hold it, too.
       commits.removeIfNew(failure);

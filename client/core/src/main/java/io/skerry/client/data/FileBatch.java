@@ -36,6 +36,8 @@ public final class FileBatch {
         outcomes.add(CompletableFuture.completedFuture(new CreateOutcome.Failed(e)));
       }
     }
+    batch.namespaces.forEach(
+        (name, supply) -> supply.ready.forEach(handle -> context.leftovers().add(name, handle)));
     return outcomes.stream().map(CompletableFuture::join).toList();
   }
 
@@ -81,7 +83,9 @@ public final class FileBatch {
     private Optional<SkerryException> failure = Optional.empty();
 
     WriteHandle take(RemotePath path, int left) throws SkerryException {
-      ready.removeIf(handle -> !context.prepared().usable(path, handle));
+      while (!ready.isEmpty() && !context.prepared().usable(path, ready.element())) {
+        context.leftovers().add(path.namespace(), ready.remove());
+      }
       if (ready.isEmpty() && failure.isEmpty()) {
         try {
           int files = Math.min(left, BatchWriters.FILES);

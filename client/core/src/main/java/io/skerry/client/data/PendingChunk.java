@@ -298,7 +298,8 @@ final class PendingChunk {
     return attempt;
   }
 
-  private NewChunk stored(PlacedChunk place, List<Receipt> receipts) {
+  private NewChunk stored(PlacedChunk place, List<Receipt> receipts) throws SkerryException {
+    supply.stored(place);
     return named(place).addAllReceipts(receipts).build();
   }
 

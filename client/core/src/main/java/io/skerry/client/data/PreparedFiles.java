@@ -9,16 +9,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Handles for files that get their name with their content: a key and a chunk for each, taken from
-/// the service in batches that grow while such files are made. What is left over goes with the
-/// session.
+/// the service in batches that grow while such files are made.
 public final class PreparedFiles {
   private static final int BATCH_MAX = 32;
 
   private final ContentCalls calls;
+  private final Leftovers leftovers;
   private final Map<String, Batches> namespaces = new ConcurrentHashMap<>();
 
-  public PreparedFiles(ContentCalls calls) {
+  public PreparedFiles(ContentCalls calls, Leftovers leftovers) {
     this.calls = calls;
+    this.leftovers = leftovers;
   }
 
   private static final class Batches {
@@ -36,6 +37,7 @@ public final class PreparedFiles {
         if (usable(path, handle)) {
           return handle;
         }
+        leftovers.add(path.namespace(), handle);
         batches.next = 1; // files are made too seldom for more
       }
       batches.ready.addAll(calls.prepare(path, batches.next, avoid));
@@ -49,8 +51,14 @@ public final class PreparedFiles {
     return handle.chunks().stream().allMatch(chunk -> chunk.usable() && calls.lives(path, chunk));
   }
 
-  /// The session that had them is over.
+  /// The session that had them is over, or their keys are destroyed.
   void forget(RemotePath path) {
-    namespaces.remove(path.namespace());
+    Batches batches = namespaces.get(path.namespace());
+    if (batches != null) {
+      synchronized (batches) {
+        batches.ready.forEach(handle -> leftovers.add(path.namespace(), handle));
+        batches.ready.clear();
+      }
+    }
   }
 }

@@ -9,15 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /// Chunks that writers were given and did not need: files that stayed empty, and what was allocated
 /// ahead. The next writer begins with one of them. Without this every empty file leaves garbage,
 /// which the service asks storage nodes to delete. Safe from any thread.
 public final class SpareChunks {
-  /// For each namespace; what is more goes with the session.
+  /// For each namespace.
   private static final int KEPT_MAX = 32;
 
   private final Map<String, Deque<PlacedChunk>> namespaces = new ConcurrentHashMap<>();
+  private final BiConsumer<String, PlacedChunk> leftovers;
+
+  /// @param leftovers takes those that are not kept, or no longer, with their namespace
+  SpareChunks(BiConsumer<String, PlacedChunk> leftovers) {
+    this.leftovers = leftovers;
+  }
 
   /// Keeps chunks that no storage node has heard of.
   void keep(String namespace, Collection<PlacedChunk> unused) {
@@ -26,6 +33,8 @@ public final class SpareChunks {
       for (PlacedChunk chunk : unused) {
         if (chunk.usable() && kept.size() < KEPT_MAX) {
           kept.add(chunk);
+        } else {
+          leftovers.accept(namespace, chunk);
         }
       }
     }
@@ -39,9 +48,13 @@ public final class SpareChunks {
   private Optional<PlacedChunk> take(String namespace, long session) {
     Deque<PlacedChunk> kept = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
     synchronized (kept) {
-      // Those of a session that is over are garbage, or soon will be.
-      kept.removeIf(chunk -> chunk.session() != session || !chunk.usable());
-      return Optional.ofNullable(kept.poll());
+      for (PlacedChunk next = kept.poll(); next != null; next = kept.poll()) {
+        if (next.session() == session && next.usable()) {
+          return Optional.of(next);
+        }
+        leftovers.accept(namespace, next);
+      }
+      return Optional.empty();
     }
   }
 

@@ -7,8 +7,10 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.played.PlayedCluster;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ChunkId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -17,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 final class SpareChunksTest {
   private static final String NAMESPACE = "demo";
 
-  private final SpareChunks spares = new SpareChunks();
+  private final List<PlacedChunk> left = new ArrayList<>();
+  private final SpareChunks spares = new SpareChunks((namespace, chunk) -> left.add(chunk));
 
   private static PlacedChunk chunk(long session, long number) {
     ChunkId id = ChunkId.of(1, 1, number);
@@ -40,6 +43,13 @@ final class SpareChunksTest {
       }
       assertEquals(1, cluster.files().allocated());
     }
+  }
+
+  @Test
+  void whatIsNotKeptIsGivenBack() {
+    List<PlacedChunk> many = LongStream.range(0, 40).mapToObj(i -> chunk(7, i)).toList();
+    spares.keep(NAMESPACE, many);
+    assertEquals(many.subList(32, 40), left);
   }
 
   @Test

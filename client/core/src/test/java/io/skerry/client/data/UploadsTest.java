@@ -4,18 +4,22 @@ import static java.util.stream.Collectors.toSet;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
+import io.skerry.client.SkerryException;
 import io.skerry.client.played.PlayedCluster;
 import io.skerry.client.played.PlayedSessions;
 import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -65,13 +69,7 @@ final class UploadsTest {
       writer.write(content);
       long lastOfOldSession = cluster.files().allocated();
 
-      sessions.expire();
-      await()
-          .until(
-              () -> {
-                files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
-                return sessions.opened() == 2;
-              });
+      loseSession(files);
       writer.close();
 
       NewChunk first = cluster.files().commits().get(0).getChunks(0);
@@ -80,6 +78,66 @@ final class UploadsTest {
         assertArrayEquals(content, reader.stream().readAllBytes());
       }
     }
+  }
+
+  @Test
+  void whoHasLostChunksWithHisSessionLearnsItBeforeHeWritesMuchMore() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster(sessions)) {
+      FileSystem files = cluster.skerry().files();
+      FileWriter writer = files.create("/demo/file", CreateOptions.defaults());
+      writer.write(new byte[3 * CHUNK_BYTES]);
+      loseSession(files);
+
+      var lost = assertThrows(SkerryException.class, () -> writer.write(new byte[3 * CHUNK_BYTES]));
+      assertEquals(ErrorCode.NOT_ALLOCATED, lost.errorCode());
+    }
+  }
+
+  @Test
+  void whatIsGivenUpIsGivenBackAndNothingElse() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      FileWriter writer = cluster.skerry().files().create("/demo/file", CreateOptions.defaults());
+      writer.write(new byte[CHUNK_BYTES]);
+      writer.sync();
+      writer.write(new byte[3 * CHUNK_BYTES]);
+      writer.abort();
+
+      await().until(() -> released(cluster).size() >= 3);
+      long committed = cluster.files().commits().get(0).getChunks(0).getChunk().getLow();
+      assertEquals(Set.of(committed + 1, committed + 2, committed + 3), released(cluster));
+    }
+  }
+
+  @Test
+  void theKeyOfAFileThatIsNotMadeIsGivenBack() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      cluster
+          .skerry()
+          .files()
+          .create("/demo/file", CreateOptions.defaults().appearingAtCommit())
+          .abort();
+
+      await().until(() -> !cluster.sessions().releases().isEmpty());
+      assertEquals(1, cluster.sessions().releases().get(0).getKeysCount());
+      assertEquals(Set.of(), released(cluster), "its chunk serves the next writer");
+    }
+  }
+
+  private static Set<Long> released(PlayedCluster cluster) {
+    return cluster.sessions().releases().stream()
+        .flatMap(request -> request.getChunksList().stream())
+        .map(ChunkId::getLow)
+        .collect(toSet());
+  }
+
+  private void loseSession(FileSystem files) {
+    sessions.expire();
+    await()
+        .until(
+            () -> {
+              files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
+              return sessions.opened() == 2;
+            });
   }
 
   private Set<List<Integer>> told() {

@@ -8,6 +8,7 @@ import io.skerry.proto.rpc.HoldFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.ReleaseAllocationsRequest;
 import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.ServerList;
@@ -24,6 +25,8 @@ public final class PlayedSessions extends SessionServiceImplBase {
   private final List<RenewSessionRequest> renewals = new CopyOnWriteArrayList<>();
   private final AtomicInteger ended = new AtomicInteger();
   private final List<HoldFilesRequest> holds = new CopyOnWriteArrayList<>();
+  private final List<ReleaseAllocationsRequest> releases = new CopyOnWriteArrayList<>();
+  private volatile String deaf = "";
   private final int leaseMillis;
   private volatile int restMillis;
   private volatile int expired;
@@ -69,8 +72,28 @@ public final class PlayedSessions extends SessionServiceImplBase {
     return holds;
   }
 
+  /// Nobody answers what is said to be open in this namespace.
+  public void deafTo(String namespace) {
+    deaf = namespace;
+  }
+
+  public List<ReleaseAllocationsRequest> releases() {
+    return releases;
+  }
+
+  @Override
+  public void releaseAllocations(
+      ReleaseAllocationsRequest request, StreamObserver<MutationReply> answer) {
+    releases.add(request);
+    answer.onNext(MutationReply.getDefaultInstance());
+    answer.onCompleted();
+  }
+
   @Override
   public void holdFiles(HoldFilesRequest request, StreamObserver<HoldFilesReply> answer) {
+    if (request.getNamespace().equals(deaf)) {
+      return;
+    }
     HoldFilesReply.Builder reply = HoldFilesReply.newBuilder();
     request
         .getHandlesList()
