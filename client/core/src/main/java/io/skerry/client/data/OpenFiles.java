@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,6 +29,7 @@ public final class OpenFiles implements AutoCloseable {
   private static final int TIMES = 4;
 
   private static final int FILES_AT_ONCE = 1_000;
+  private static final int NAMESPACES_AT_ONCE = 64;
 
   /// What is closed and not told ends by itself.
   private static final int CLOSED_MAX = 10_000;
@@ -50,6 +52,12 @@ public final class OpenFiles implements AutoCloseable {
 
   /// Has one task for each open file at most, and those that take opens back.
   private final ExecutorService later = Timers.daemons("skerry-extents", 1, Integer.MAX_VALUE);
+
+  /// A group that does not answer must not let what others hold lapse. One task for each namespace.
+  private final ExecutorService tellers =
+      Timers.daemons("skerry-holds", NAMESPACES_AT_ONCE, Integer.MAX_VALUE);
+
+  private final Set<String> beingTold = ConcurrentHashMap.newKeySet();
 
   private record File(String namespace, long inode) {
     static File of(Open open) {
@@ -76,7 +84,8 @@ public final class OpenFiles implements AutoCloseable {
     /// What the open was given, however old.
     ByteString handle();
 
-    /// What the service says of it now. Called by one thread, which may wait for the service.
+    /// What the service says of it now. Called by one thread at a time, which may wait for the
+    /// service.
     void told(HeldFile held);
   }
 
@@ -186,10 +195,12 @@ public final class OpenFiles implements AutoCloseable {
 
   private void tellEach() {
     Map<String, List<Open>> byNamespace = new HashMap<>();
+    Set<String> busy = Set.copyOf(beingTold);
     Map<String, Set<Long>> gone;
     synchronized (this) {
       gone = new HashMap<>(closed);
-      closed.clear();
+      gone.keySet().removeAll(busy);
+      closed.keySet().retainAll(busy);
       gone.keySet().forEach(namespace -> byNamespace.put(namespace, new ArrayList<>()));
       open.values().removeIf(Set::isEmpty); // their readers are gone
       for (Set<Open> same : open.values()) {
@@ -203,8 +214,24 @@ public final class OpenFiles implements AutoCloseable {
         }
       }
     }
+    byNamespace.keySet().removeAll(busy);
     byNamespace.forEach(
-        (namespace, files) -> tell(namespace, files, gone.getOrDefault(namespace, Set.of())));
+        (namespace, files) ->
+            beginToTell(namespace, files, gone.getOrDefault(namespace, Set.of())));
+  }
+
+  private void beginToTell(String namespace, List<Open> files, Set<Long> gone) {
+    beingTold.add(namespace);
+    tellers.execute(
+        () -> {
+          try {
+            tell(namespace, files, gone);
+          } catch (RuntimeException e) {
+            unforeseen(e);
+          } finally {
+            beingTold.remove(namespace);
+          }
+        });
   }
 
   private void tell(String namespace, List<Open> files, Set<Long> gone) {
@@ -250,6 +277,7 @@ public final class OpenFiles implements AutoCloseable {
   public synchronized void close() {
     ended = true;
     teller.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    tellers.shutdownNow();
     later.shutdownNow();
     open.clear();
   }

@@ -66,6 +66,20 @@ final class OpenFilesTest {
     }
   }
 
+  @Test
+  void aNamespaceThatDoesNotAnswerHoldsUpNoOther() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      cluster.files().holdFor(40);
+      cluster.sessions().deafTo("deaf");
+      cluster.skerry().files().create(PATH, CreateOptions.defaults()).close();
+      try (FileReader unheard = cluster.skerry().files().open("/deaf/file");
+          FileReader heard = cluster.skerry().files().open(PATH)) {
+        assertEquals(unheard.size(), heard.size());
+        await(() -> cluster.sessions().holds().size() > 100);
+      }
+    }
+  }
+
   private static HoldFilesRequest last(List<HoldFilesRequest> holds) {
     return holds.get(holds.size() - 1);
   }
