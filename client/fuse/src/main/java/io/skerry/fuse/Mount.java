@@ -3,6 +3,7 @@ package io.skerry.fuse;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.fuse.content.WriteBack;
 import io.skerry.fuse.door.Callers;
 import io.skerry.fuse.door.KernelKeeper;
 import io.skerry.fuse.door.MountedFiles;
@@ -29,6 +30,7 @@ public final class Mount implements AutoCloseable {
   private final Skerry skerry;
   private final MountPoint point;
   private final MountedFiles files;
+  private final WriteBack writeBack;
   private final FuseServer server;
   private final Consumer<String> log;
   private boolean closed;
@@ -42,6 +44,7 @@ public final class Mount implements AutoCloseable {
     this.skerry = skerry;
     this.point = point;
     this.files = files;
+    this.writeBack = new WriteBack(files.opened());
     this.server = server;
     this.log = log;
   }
@@ -86,7 +89,9 @@ public final class Mount implements AutoCloseable {
       throw e;
     }
     point.widenReadAhead();
-    return new Mount(skerry, point, files, server, log);
+    Mount mount = new Mount(skerry, point, files, server, log);
+    mount.writeBack.start(options.commit());
+    return mount;
   }
 
   /// Waits until somebody has unmounted it.
@@ -104,6 +109,7 @@ public final class Mount implements AutoCloseable {
       return;
     }
     closed = true;
+    writeBack.stop();
     files.commitAll();
     try {
       if (!server.awaitEnd(Duration.ZERO)) {

@@ -20,6 +20,7 @@ import java.util.Set;
 ///   has it by itself
 /// @param lookahead whether the next entries are opened for a program that goes through a directory
 ///   while the service is far away
+/// @param commit within which what is written is committed without `fsync` or `close`; zero: never
 public record MountOptions(
     String path,
     String source,
@@ -28,12 +29,16 @@ public record MountOptions(
     int threads,
     long metadataCacheBytes,
     long contentCacheBytes,
-    boolean lookahead) {
+    boolean lookahead,
+    Duration commit) {
   /// Each takes two buffers of a mebibyte, and waits while a cluster chooses a leader.
   public static final int THREADS = 16;
 
   /// Names and attributes of some fifty thousand files.
   public static final long METADATA_CACHE_BYTES = 64L << 20;
+
+  /// As long as Linux lets pages be dirty.
+  private static final Duration COMMIT = Duration.ofSeconds(30);
 
   private static final int THREADS_MAX = 256;
   private static final Duration STALENESS_MAX = Duration.ofHours(1);
@@ -56,38 +61,91 @@ public record MountOptions(
   /// Everybody's changes are seen at once, 16 threads.
   public static MountOptions of(String path) {
     return new MountOptions(
-        path, "skerry:" + path, Set.of(), Duration.ZERO, THREADS, METADATA_CACHE_BYTES, 0, true);
+        path,
+        "skerry:" + path,
+        Set.of(),
+        Duration.ZERO,
+        THREADS,
+        METADATA_CACHE_BYTES,
+        0,
+        true,
+        COMMIT);
   }
 
   public MountOptions with(MountFlag flag) {
     EnumSet<MountFlag> more = EnumSet.of(flag);
     more.addAll(flags);
     return new MountOptions(
-        path, source, more, staleness, threads, metadataCacheBytes, contentCacheBytes, lookahead);
+        path,
+        source,
+        more,
+        staleness,
+        threads,
+        metadataCacheBytes,
+        contentCacheBytes,
+        lookahead,
+        commit);
   }
 
   public MountOptions withStaleness(Duration value) {
     return new MountOptions(
-        path, source, flags, value, threads, metadataCacheBytes, contentCacheBytes, lookahead);
+        path,
+        source,
+        flags,
+        value,
+        threads,
+        metadataCacheBytes,
+        contentCacheBytes,
+        lookahead,
+        commit);
   }
 
   public MountOptions withThreads(int value) {
     return new MountOptions(
-        path, source, flags, staleness, value, metadataCacheBytes, contentCacheBytes, lookahead);
+        path,
+        source,
+        flags,
+        staleness,
+        value,
+        metadataCacheBytes,
+        contentCacheBytes,
+        lookahead,
+        commit);
   }
 
   public MountOptions withMetadataCacheBytes(long value) {
     return new MountOptions(
-        path, source, flags, staleness, threads, value, contentCacheBytes, lookahead);
+        path, source, flags, staleness, threads, value, contentCacheBytes, lookahead, commit);
   }
 
   public MountOptions withContentCacheBytes(long value) {
     return new MountOptions(
-        path, source, flags, staleness, threads, metadataCacheBytes, value, lookahead);
+        path, source, flags, staleness, threads, metadataCacheBytes, value, lookahead, commit);
   }
 
   public MountOptions withoutLookahead() {
     return new MountOptions(
-        path, source, flags, staleness, threads, metadataCacheBytes, contentCacheBytes, false);
+        path,
+        source,
+        flags,
+        staleness,
+        threads,
+        metadataCacheBytes,
+        contentCacheBytes,
+        false,
+        commit);
+  }
+
+  public MountOptions withCommit(Duration value) {
+    return new MountOptions(
+        path,
+        source,
+        flags,
+        staleness,
+        threads,
+        metadataCacheBytes,
+        contentCacheBytes,
+        lookahead,
+        value);
   }
 }

@@ -15,6 +15,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -180,6 +181,46 @@ class MountUnderFaultsTest {
               });
     }
     servers.awaitStorageNodesUp(NODES.size());
+  }
+
+  @Test
+  @Order(1)
+  void aLogIsCommittedUnaskedAndOutlastsAnOutageOfAllStorageNodes(@TempDir Path home)
+      throws Exception {
+    LocalCluster servers = cluster.orElseThrow();
+    CliRun commands = CliRun.of(servers, home, List.of("alice"));
+    try (MountProcess hasty =
+            MountProcess.start(
+                commands, home.resolve("mount"), "--timeout", "5", "-o", "commit=0.2", "/demo");
+        Skerry alice = servers.connect("alice")) {
+      // Not of this JVM: each process that it starts closes its files, and that commits them.
+      Process log =
+          new ProcessBuilder("sh", "-c", "exec cat >> " + hasty.folder() + "/log").start();
+      try (OutputStream out = log.getOutputStream()) {
+        out.write(piece(0));
+        awaitSize(alice, PIECE_BYTES);
+        NODES.forEach(servers::kill);
+        try {
+          out.write(piece(1));
+          await().atMost(PATIENCE).until(() -> hasty.log().contains("is not committed yet"));
+        } finally {
+          NODES.forEach(servers::restart);
+        }
+        servers.awaitStorageNodesUp(NODES.size());
+        out.write(piece(2));
+        awaitSize(alice, 3 * PIECE_BYTES);
+      }
+      assertEquals(0, log.waitFor());
+      try (FileReader reader = alice.files().open("/demo/log")) {
+        byte[] all =
+            ByteBuffer.allocate(3 * PIECE_BYTES).put(piece(0)).put(piece(1)).put(piece(2)).array();
+        assertArrayEquals(all, reader.stream().readAllBytes());
+      }
+    }
+  }
+
+  private static void awaitSize(Skerry client, int bytes) {
+    await().atMost(PATIENCE).until(() -> client.files().stat("/demo/log").size() == bytes);
   }
 
   private static void readUpTo(FileChannel file, byte[] content, int end) throws IOException {

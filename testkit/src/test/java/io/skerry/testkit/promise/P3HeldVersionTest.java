@@ -10,27 +10,38 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
+import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.mount.MountProcess;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P3: who has a file open stays on what was opened, though the file is replaced or loses its last
 /// name, the service deletes what nobody has open, and its leader dies.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class P3HeldVersionTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int HOLD_MILLIS = 5_000;
@@ -40,13 +51,24 @@ class P3HeldVersionTest {
 
   private static final Pattern BYTES = Pattern.compile("(?m)^skerry_storage_stored_bytes (\\S+)$");
 
-  @TempDir Path directory;
+  private final Path directory;
+  private final LocalCluster cluster;
+
+  P3HeldVersionTest(@TempDir Path directory) {
+    ClusterSpec spec = ClusterSpec.standard().withSetting("holdMillis", HOLD_MILLIS);
+    this.directory = directory;
+    this.cluster = LocalCluster.start(spec, directory.resolve("cluster"));
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
 
   @Test
+  @Order(1)
   void whatIsOpenStaysAndWhatIsNotGoes() throws Exception {
-    ClusterSpec spec = ClusterSpec.standard().withSetting("holdMillis", HOLD_MILLIS);
-    try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
-        Skerry alice = cluster.connect("alice");
+    try (Skerry alice = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {
       FileSystem files = alice.files();
       for (String name : new String[] {"replaced", "removed", "edited", "nobody's"}) {
@@ -79,6 +101,36 @@ class P3HeldVersionTest {
         reads(replaced, "replaced");
       }
       awaitLargeChunks(cluster, 0);
+      whatIsRefusedGoesWhileItsClientLives(cluster, files);
+    }
+  }
+
+  private static void whatIsRefusedGoesWhileItsClientLives(LocalCluster cluster, FileSystem files)
+      throws IOException {
+    FileWriter late =
+        files.create(
+            "/demo/replaced", CreateOptions.defaults().appearingAtCommit().withAllReceipts());
+    late.write(Contents.of(3, LENGTH));
+    assertEquals(
+        ErrorCode.ALREADY_EXISTS, assertThrows(SkerryException.class, late::close).errorCode());
+    awaitLargeChunks(cluster, 0);
+  }
+
+  @Test
+  @Order(2)
+  void aMountKeepsOnlyTheVersionThatItReads() throws IOException {
+    MountProcess.assumePossible();
+    try (MountProcess mount =
+            MountProcess.start(
+                cluster, "alice", "/demo", directory.resolve("mount"), directory.resolve("home"));
+        RandomAccessFile file = new RandomAccessFile(mount.folder() + "/database", "rw")) {
+      for (int version = 0; version < 2; version++) {
+        file.seek(0);
+        file.write(Contents.of(version, LENGTH));
+        file.getFD().sync();
+        Files.newInputStream(mount.folder().resolve("database")).close();
+      }
+      awaitLargeChunks(cluster, 1);
     }
   }
 

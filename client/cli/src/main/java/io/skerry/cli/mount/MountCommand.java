@@ -52,6 +52,8 @@ public final class MountCommand implements Callable<Integer> {
             + " came, so that it need not come again (default: as the profile says).",
         "nolookahead: far from the service, open and list nothing ahead of programs that go through"
             + " a directory.",
+        "commit=SECONDS: what is written is durable and seen elsewhere within this time, even"
+            + " without fsync or close (default: 30; 0: only by those).",
         "threads=N: requests answered at the same time (default: 16)."
       })
   private List<String> options = List.of();

@@ -29,6 +29,7 @@ final class MountWords {
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
             case "nolookahead" -> options.withoutLookahead();
             case "staleness" -> stale(options, seconds(word, value));
+            case "commit" -> options.withCommit(seconds(word, value));
             case "threads" -> threads(options, word, value);
             case "metadata_cache" -> options.withMetadataCacheBytes(mebibytes(word, value));
             case "content_cache" -> options.withContentCacheBytes(contents(word, value));

@@ -6,15 +6,25 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// What was written to a file and not yet handed on, by place. Pieces do not overlap; what is
 /// written in order grows into pieces of a mebibyte.
 final class DirtyBytes {
+  private static final long BYTES_MAX = 4L << 20;
+  private static final long TOTAL_BYTES_MAX = 64L << 20;
+  private static final int PIECES_MAX = 512;
   private static final int PIECE_BYTES_MAX = 1 << 20;
   private static final int PIECE_BYTES_MIN = 4096;
 
   private final TreeMap<Long, Piece> pieces = new TreeMap<>();
+  private final AtomicLong total;
   private long bytes;
+
+  /// @param total counts the bytes of all files
+  DirtyBytes(AtomicLong total) {
+    this.total = total;
+  }
 
   /// Bytes of one stretch; more may be added at its end.
   private static final class Piece {
@@ -70,8 +80,10 @@ final class DirtyBytes {
     if (content.length == 0) {
       return;
     }
+    long had = bytes;
     cut(position, position + content.length);
     bytes += content.length;
+    total.addAndGet(bytes - had);
     Map.Entry<Long, Piece> before = pieces.floorEntry(position);
     if (before != null
         && before.getKey() + before.getValue().length == position
@@ -115,6 +127,11 @@ final class DirtyBytes {
   private void put(Piece piece, long from, long to, long start) {
     byte[] kept = Arrays.copyOfRange(piece.content, (int) (from - start), (int) (to - start));
     pieces.put(from, new Piece(kept, kept.length));
+  }
+
+  /// Whether it is time to hand them on.
+  boolean many() {
+    return bytes >= BYTES_MAX || count() >= PIECES_MAX || total.get() > TOTAL_BYTES_MAX;
   }
 
   boolean isEmpty() {
@@ -165,6 +182,7 @@ final class DirtyBytes {
 
   void clear() {
     pieces.clear();
+    total.addAndGet(-bytes);
     bytes = 0;
   }
 }

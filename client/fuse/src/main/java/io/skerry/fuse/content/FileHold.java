@@ -38,7 +38,7 @@ final class FileHold {
   private final Map<FileSystem, String> waysToWrite = new HashMap<>();
 
   /// The reader that was opened last: the service holds the file while there is one.
-  private Optional<FileReader> reader = Optional.empty();
+  private Optional<SharedReader> reader = Optional.empty();
 
   private Optional<FileStatus> last = Optional.empty();
 
@@ -99,13 +99,19 @@ final class FileHold {
     return last.isPresent() && status.version() < last.get().version();
   }
 
-  FileReader open(FileSystem as, String path) throws SkerryException, FuseFailure {
+  SharedReader open(FileSystem as, String path) throws SkerryException, FuseFailure {
     FileReader opened = early.openHeld(as, path);
-    requireSame(opened.status());
-    reader = Optional.of(opened);
+    try {
+      requireSame(opened.status());
+    } catch (FuseFailure e) {
+      opened.close();
+      throw e;
+    }
+    close();
+    reader = Optional.of(new SharedReader(opened));
     reading = openedBy(as, opened.byNumber());
     last = Optional.of(opened.status());
-    return opened;
+    return reader.get();
   }
 
   /// To be used by {@link #uses}, or closed.
@@ -148,7 +154,7 @@ final class FileHold {
   }
 
   /// What was committed last.
-  FileReader openAgain() throws SkerryException, FuseFailure {
+  SharedReader openAgain() throws SkerryException, FuseFailure {
     FileAccess access = access(false).orElseThrow();
     try {
       return open(access.files(), access.path());
@@ -163,6 +169,7 @@ final class FileHold {
   }
 
   void close() {
-    reader.ifPresent(FileReader::close);
+    reader.ifPresent(SharedReader::release);
+    reader = Optional.empty();
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.fuse.content;
 
 import io.skerry.client.FileEditor;
-import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.GivenAttributes;
@@ -16,19 +15,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /// One file that is open in the mount, whoever has it open: all see at once what one writes. What
 /// is written waits here, is handed on to the library when it is much, and committed by {@link
 /// #commit}. Reads go to the version that was opened last, with what waits laid over it. An error
 /// of writing sticks until the file is opened for writing again.
 public final class OpenedFile {
-  private static final long WAITING_BYTES_MAX = 4L << 20;
-  private static final int WAITING_PIECES_MAX = 512;
-
   private final OpenedFiles all;
   private final Node node;
-  private final DirtyBytes waiting = new DirtyBytes();
+  private final DirtyBytes waiting;
 
   /// Guarded by the map of open files.
   int holders;
@@ -54,6 +49,7 @@ public final class OpenedFile {
   OpenedFile(OpenedFiles all, Node node) {
     this.all = all;
     this.node = node;
+    this.waiting = new DirtyBytes(all.dirtyBytes);
     this.hold = new FileHold(all.nodes, all.early, node);
     this.writers = new Writers(hold);
   }
@@ -80,7 +76,7 @@ public final class OpenedFile {
 
   /// Opens what was committed last, unless something waits for the end of the one before.
   synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseFailure {
-    FileReader opened = hold.open(as, path);
+    SharedReader opened = hold.open(as, path);
     if (!appends()) {
       show(opened);
     }
@@ -119,8 +115,8 @@ public final class OpenedFile {
     return appending && !clean();
   }
 
-  private void show(FileReader opened) {
-    forgetVersion(opened.size());
+  private void show(SharedReader opened) {
+    forgetVersion(hold.last().size());
     version = Optional.of(new ReadAhead(opened, all.streams, all.early));
   }
 
@@ -207,18 +203,18 @@ public final class OpenedFile {
   }
 
   private int readOnce(long position, MemorySegment target) throws SkerryException, FuseFailure {
-    @Nullable ReadAhead source;
+    Optional<ReadAhead> source;
     List<Stretch> over;
     int wanted;
     synchronized (this) {
       if (handedOnEnd > 0) {
         commit();
       }
-      source = version();
+      source = version().map(ReadAhead::forOneRead);
       over = waiting.between(position, position + target.byteSize());
       wanted = (int) Math.min(target.byteSize(), Math.max(0, size(0) - position));
     }
-    int got = source == null ? 0 : source.read(position, target.asSlice(0, wanted));
+    int got = source.isEmpty() ? 0 : source.get().read(position, target.asSlice(0, wanted));
     target.asSlice(got, wanted - got).fill((byte) 0);
     for (Stretch stretch : over) {
       stretch.copyTo(target.asSlice(stretch.position() - position));
@@ -226,14 +222,14 @@ public final class OpenedFile {
     return wanted;
   }
 
-  private @Nullable ReadAhead version() throws SkerryException, FuseFailure {
+  private Optional<ReadAhead> version() throws SkerryException, FuseFailure {
     if (version.isEmpty() && committedSize > 0) {
       show(hold.openAgain());
       if (hold.last().version() != node.pagesVersion()) {
         node.pagesAre(0); // the kernel will have some of both
       }
     }
-    return version.orElse(null);
+    return version;
   }
 
   /// Takes over the array. Bytes that are appended go to the end, whatever the position.
@@ -248,16 +244,12 @@ public final class OpenedFile {
     if (append) {
       node.pagesAre(0); // the kernel keeps nothing of it
     }
-    long before = waiting.bytes();
     waiting.put(append ? size(0) : position, content);
-    all.dirtyBytes.addAndGet(waiting.bytes() - before);
     lastWrite = Instant.now();
     if (hold.setsIds()) {
       // Whoever looks sees at once that the file is no such program any more.
       commit();
-    } else if (waiting.bytes() >= WAITING_BYTES_MAX
-        || waiting.count() >= WAITING_PIECES_MAX
-        || all.crowded()) {
+    } else if (waiting.many()) {
       sticking(this::handOn);
     }
   }
@@ -267,7 +259,7 @@ public final class OpenedFile {
       step.run();
     } catch (SkerryException | RuntimeException | Error e) {
       failures.happened(e);
-      dropWaiting();
+      waiting.clear();
       handedOnEnd = 0;
       node.pagesAre(0); // the kernel has what was never committed
       writers.drop();
@@ -275,23 +267,9 @@ public final class OpenedFile {
     }
   }
 
-  private void dropWaiting() {
-    all.dirtyBytes.addAndGet(-waiting.bytes());
-    waiting.clear();
-  }
-
   private void handOn() throws SkerryException {
-    if (waiting.isEmpty()) {
-      return;
-    }
-    FileEditor writer = writers.get(appending);
-    long bytes = waiting.bytes();
     handedOnEnd = Math.max(handedOnEnd, waiting.end());
-    List<Stretch> stretches = waiting.takeAll();
-    all.dirtyBytes.addAndGet(-bytes);
-    for (Stretch stretch : stretches) {
-      writer.write(stretch.position(), stretch.content(), 0, stretch.length());
-    }
+    writers.write(appending, waiting.takeAll());
   }
 
   /// Makes everything that was written durable and visible to all; answers the file as it is seen
@@ -299,7 +277,7 @@ public final class OpenedFile {
   public synchronized Optional<FileStatus> commit() throws SkerryException {
     failures.requireUsable();
     if (!clean()) {
-      commit(GivenAttributes.NONE);
+      sticking(() -> store(GivenAttributes.NONE));
     }
     return hold.known();
   }
@@ -329,22 +307,41 @@ public final class OpenedFile {
       return Optional.empty();
     }
     boolean other = !given.in(hold.last());
-    commit(as == hold.writer().files() ? given : GivenAttributes.NONE);
+    sticking(() -> store(as == hold.writer().files() ? given : GivenAttributes.NONE));
     return Optional.of(hold.last()).filter(status -> other && given.in(status));
   }
 
-  private void commit(GivenAttributes given) throws SkerryException {
-    sticking(
-        () -> {
-          handOn();
-          FileEditor writer = writers.get(appending);
-          writer.sync(given);
-          handedOnEnd = 0;
-          hold.seen(writer.status());
-          long next = node.pagesVersion() + 1;
-          node.pagesAre(next > 1 && writer.status().version() == next ? next : 0);
-          forgetVersion(writer.status().size());
-        });
+  private void store(GivenAttributes given) throws SkerryException {
+    handOn();
+    FileEditor writer = writers.get(appending);
+    writer.sync(given);
+    handedOnEnd = 0;
+    hold.seen(writer.status());
+    long next = node.pagesVersion() + 1;
+    node.pagesAre(next > 1 && writer.status().version() == next ? next : 0);
+    forgetVersion(writer.status().size());
+  }
+
+  /// Commits though nobody has asked for it. What was all here waits on after a passing refusal.
+  synchronized void writeBack() throws SkerryException {
+    if (!clean()) {
+      sticking(this::storeOrKeep);
+    }
+  }
+
+  private void storeOrKeep() throws SkerryException {
+    List<Stretch> kept = handedOnEnd == 0 ? waiting.between(0, waiting.end()) : List.of();
+    try {
+      store(GivenAttributes.NONE);
+    } catch (SkerryException e) {
+      if (kept.isEmpty() || !WriteBack.PASSING.contains(e.errorCode())) {
+        throw e;
+      }
+      handedOnEnd = 0;
+      writers.failed(appending);
+      all.log.accept("what was written is not committed yet: " + e.getMessage());
+      kept.forEach(stretch -> waiting.put(stretch.position(), stretch.content()));
+    }
   }
 
   /// Commits, then finds where data begins, or a hole; the end of the file is one.
@@ -355,8 +352,8 @@ public final class OpenedFile {
     if (offset < 0 || offset >= committedSize) {
       throw new FuseFailure(Errno.ENXIO);
     }
-    ReadAhead source = version();
-    OptionalLong found = source == null ? OptionalLong.empty() : source.next(offset, hole);
+    Optional<ReadAhead> source = version();
+    OptionalLong found = source.isEmpty() ? OptionalLong.empty() : source.get().next(offset, hole);
     return hole
         ? found.orElse(committedSize)
         : found.orElseThrow(() -> new FuseFailure(Errno.ENXIO));
@@ -391,7 +388,7 @@ public final class OpenedFile {
         commit();
       }
     } finally {
-      dropWaiting();
+      waiting.clear();
       writers.drop();
       forgetVersion(committedSize); // a `stat` may still look at it
       hold.close();

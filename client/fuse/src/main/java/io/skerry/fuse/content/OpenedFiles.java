@@ -7,7 +7,6 @@ import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,14 +16,11 @@ import java.util.function.Consumer;
 
 /// All files that are open in the mount, one object for each file, and what they may use together.
 public final class OpenedFiles {
-  /// Written bytes that wait in memory, over all files.
-  private static final long DIRTY_BYTES_MAX = 64L << 20;
-
   final NodeTable nodes;
   final EarlyOpens early;
   final OpenStreams streams = new OpenStreams(System::nanoTime);
   final AtomicLong dirtyBytes = new AtomicLong();
-  private final Consumer<String> log;
+  final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();
 
   public OpenedFiles(NodeTable nodes, EarlyOpens early, Consumer<String> log) {
@@ -33,8 +29,8 @@ public final class OpenedFiles {
     this.log = log;
   }
 
-  boolean crowded() {
-    return dirtyBytes.get() > DIRTY_BYTES_MAX;
+  List<OpenedFile> all() {
+    return List.copyOf(open.values());
   }
 
   /// Takes a handle for a file; it must be given back by {@link #release}.
@@ -118,8 +114,7 @@ public final class OpenedFiles {
 
   /// Commits everything, for the end of the mount.
   public void commitAll() {
-    List<OpenedFile> all = new ArrayList<>(open.values());
-    for (OpenedFile file : all) {
+    for (OpenedFile file : all()) {
       try {
         file.commit();
       } catch (SkerryException e) {
@@ -130,7 +125,7 @@ public final class OpenedFiles {
 
   /// Ends what is still open, for the end of the mount.
   public void closeAll() {
-    for (OpenedFile file : new ArrayList<>(open.values())) {
+    for (OpenedFile file : all()) {
       if (open.remove(file.node().id(), file)) {
         finish(file);
       }

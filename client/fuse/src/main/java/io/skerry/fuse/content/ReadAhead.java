@@ -23,6 +23,7 @@ final class ReadAhead {
   /// Then a read asks for its bytes by itself. Less would fetch them twice over a thin line.
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private final SharedReader shared;
   private final FileReader reader;
   private final OpenStreams all;
   private final EarlyOpens early;
@@ -31,8 +32,9 @@ final class ReadAhead {
   private int streak;
   private boolean closed;
 
-  ReadAhead(FileReader reader, OpenStreams all, EarlyOpens early) {
-    this.reader = reader;
+  ReadAhead(SharedReader shared, OpenStreams all, EarlyOpens early) {
+    this.shared = shared;
+    this.reader = shared.retain();
     this.all = all;
     this.early = early;
   }
@@ -49,8 +51,22 @@ final class ReadAhead {
         .findFirst();
   }
 
+  /// Announces one {@link #read}, which may then come after {@link #close}.
+  ReadAhead forOneRead() {
+    var _ = shared.retain();
+    return this;
+  }
+
   /// Reads all that is there of a stretch as long as the target.
   int read(long position, MemorySegment target) throws SkerryException {
+    try {
+      return copy(position, target);
+    } finally {
+      shared.release();
+    }
+  }
+
+  private int copy(long position, MemorySegment target) throws SkerryException {
     int wanted = (int) Math.min(target.byteSize(), Math.max(0, reader.size() - position));
     if (wanted == 0) {
       return 0;
@@ -108,5 +124,6 @@ final class ReadAhead {
     closed = true;
     early.forget(reader);
     forget();
+    shared.release();
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.SkerryException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The editors of an open file: one writes at any place, the other to the end, where others may
 /// write in between. One part of {@link OpenedFile}, which guards it.
@@ -14,6 +15,9 @@ final class Writers {
   private final FileHold hold;
   private Optional<FileEditor> editor = Optional.empty();
   private Optional<FileEditor> appender = Optional.empty();
+
+  /// One that has failed and still holds the file, and the right to write it.
+  private Optional<FileEditor> spent = Optional.empty();
 
   Writers(FileHold hold) {
     this.hold = hold;
@@ -60,6 +64,12 @@ final class Writers {
     return editor.get();
   }
 
+  void write(boolean appending, List<DirtyBytes.Stretch> stretches) throws SkerryException {
+    for (DirtyBytes.Stretch stretch : stretches) {
+      get(appending).write(stretch.position(), stretch.content(), 0, stretch.length());
+    }
+  }
+
   /// Cuts the file or extends it by zeros.
   FileStatus truncate(long size) throws SkerryException {
     if (editor.isEmpty()) {
@@ -70,16 +80,32 @@ final class Writers {
     return editor.get().status();
   }
 
-  void drop() {
-    for (FileEditor dropped :
-        List.of(editor, appender).stream().flatMap(Optional::stream).toList()) {
-      try {
-        dropped.close();
-      } catch (SkerryException e) {
-        // It was told when it happened.
-      }
+  /// That editor is of no more use; the next write opens another.
+  void failed(boolean appending) {
+    Optional<FileEditor> failed = appending ? appender : editor;
+    if (failed.isPresent()) {
+      spent.ifPresent(Writers::close);
+      spent = failed;
     }
+    if (appending) {
+      appender = Optional.empty();
+    } else {
+      editor = Optional.empty();
+    }
+  }
+
+  void drop() {
+    Stream.of(editor, appender, spent).flatMap(Optional::stream).forEach(Writers::close);
     editor = Optional.empty();
     appender = Optional.empty();
+    spent = Optional.empty();
+  }
+
+  private static void close(FileEditor dropped) {
+    try {
+      dropped.close();
+    } catch (SkerryException e) {
+      // It was told when it happened.
+    }
   }
 }

@@ -161,6 +161,11 @@ public final class MountedFiles implements RequestHandler {
     return nodes;
   }
 
+  /// What is open.
+  public OpenedFiles opened() {
+    return opened;
+  }
+
   /// Makes everything that was written durable.
   public void commitAll() {
     opened.commitAll();

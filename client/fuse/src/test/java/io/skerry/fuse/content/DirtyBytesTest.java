@@ -9,6 +9,7 @@ import io.skerry.fuse.content.DirtyBytes.Stretch;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
@@ -18,7 +19,7 @@ final class DirtyBytesTest {
 
   @Test
   void whatIsWrittenInOrderIsOnePiece() {
-    DirtyBytes waiting = new DirtyBytes();
+    DirtyBytes waiting = new DirtyBytes(new AtomicLong());
     for (int i = 0; i < 100; i++) {
       waiting.put(i * 10L, new byte[10]);
     }
@@ -29,7 +30,7 @@ final class DirtyBytesTest {
 
   @Test
   void piecesDoNotGrowBeyondAMebibyte() {
-    DirtyBytes waiting = new DirtyBytes();
+    DirtyBytes waiting = new DirtyBytes(new AtomicLong());
     for (int i = 0; i < 3; i++) {
       waiting.put(i * 700_000L, new byte[700_000]);
     }
@@ -47,7 +48,7 @@ final class DirtyBytesTest {
 
   private static void writeAtRandom(Random random) {
     for (int round = 0; round < 300; round++) {
-      DirtyBytes waiting = new DirtyBytes();
+      DirtyBytes waiting = new DirtyBytes(new AtomicLong());
       byte[] model = new byte[SPACE];
       BitSet written = new BitSet(SPACE);
       for (int i = 0; i < 30; i++) {
