@@ -95,7 +95,8 @@ public final class NodeTasks {
 
   private List<Garbage> due(StateReader state, int node, Predicate<Garbage> goes) {
     List<Garbage> due = new ArrayList<>();
-    for (Garbage row : round(state, Garbage.all(), Optional.ofNullable(garbageSeen.get(node)))) {
+    List<Garbage> page = round(state, Garbage.all(), Optional.ofNullable(garbageSeen.get(node)));
+    for (Garbage row : page) {
       garbageSeen.put(node, row.key());
       if (row.nodes().contains(node) && goes.test(row)) {
         due.add(row);
@@ -104,7 +105,15 @@ public final class NodeTasks {
         }
       }
     }
+    passed(page, garbageSeen, node);
     return due;
+  }
+
+  /// A short page ends the round. An empty one may never come: new rows appear at the end.
+  private static void passed(List<?> page, Map<Integer, ?> seen, int node) {
+    if (page.size() < ROWS_MAX) {
+      seen.remove(node);
+    }
   }
 
   private static Optional<Chunk> living(StateReader state, Garbage row) {
@@ -139,7 +148,11 @@ public final class NodeTasks {
     if (turns.merge(node, 1, Integer::sum) % TURNS != 0) {
       orders.add(atRisk(state, node), atRiskSeen);
     }
-    orders.add(round(state, Debt.of(node), Optional.ofNullable(debtsSeen.get(node))), debtsSeen);
+    List<Debt> page = round(state, Debt.of(node), Optional.ofNullable(debtsSeen.get(node)));
+    orders.add(page, debtsSeen);
+    if (!orders.full()) {
+      passed(page, debtsSeen, node);
+    }
     return List.copyOf(orders.fetches.values());
   }
 
@@ -169,12 +182,16 @@ public final class NodeTasks {
       this.state = state;
     }
 
+    boolean full() {
+      return fetches.size() >= (bytes < SMALL_FETCHES_BYTES ? SMALL_FETCHES_MAX : FETCHES);
+    }
+
     /// As many as fit.
     ///
     /// @param seen takes the last one that was looked at
     void add(List<Debt> debts, Map<Integer, RowKey<Debt>> seen) {
       for (Debt debt : debts) {
-        if (fetches.size() >= (bytes < SMALL_FETCHES_BYTES ? SMALL_FETCHES_MAX : FETCHES)) {
+        if (full()) {
           return;
         }
         seen.put(debt.node(), debt.key());

@@ -63,6 +63,28 @@ class NodeTasksTest {
   }
 
   @Test
+  void p10GarbageThatKeepsComingHidesNoOlder() {
+    assertEquals(List.of(), deletes(3, NOT_BEFORE - 1));
+    Garbage young = new Garbage(ChunkId.of(1, 1, 3), 1, 2 * NOT_BEFORE, List.of(3));
+    store.commit(2, List.of(new Change.Put(young)));
+
+    assertEquals(List.of(FREE), deletes(3, NOT_BEFORE));
+  }
+
+  @Test
+  void debtsThatKeepComingHideNoOlder() {
+    Overlay state = new Overlay(new Scene().store());
+    state.put(new PlacementGroup(1, 1, List.of(1, 2, 3)));
+    for (int count = 1; count <= 3; count++) {
+      Chunk chunk = LoneChunks.of(count, 1, 100);
+      state.put(chunk);
+      state.put(new Debt(1, 1, chunk.id()));
+
+      assertEquals(count, tasks.fetches(state, 1).size());
+    }
+  }
+
+  @Test
   void aSurplusCopyIsNotOneOfADeadChunk() {
     Overlay state = new Overlay(store);
     Chunk living = LoneChunks.of(9, 1, 100);
