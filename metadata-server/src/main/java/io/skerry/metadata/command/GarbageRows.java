@@ -1,13 +1,18 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Who still has to delete a chunk.
 final class GarbageRows {
@@ -16,7 +21,7 @@ final class GarbageRows {
   /// The nodes that hold a chunk which is gone are told after a while, and owe it no more.
   static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
-    note(state, chunk.id(), group, notBeforeMillis);
+    note(state, chunk.id(), group, notBeforeMillis, member -> emptied(state, chunk, member));
     for (int node : group.nodes()) {
       if (state.get(Debt.key(node, chunk.pg(), chunk.id())).isPresent()) {
         state.delete(Debt.key(node, chunk.pg(), chunk.id()));
@@ -24,11 +29,46 @@ final class GarbageRows {
     }
   }
 
+  /// The same for a chunk that was never committed.
+  static void discard(Overlay state, Allocation allocation, long notBeforeMillis) {
+    PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
+    note(
+        state,
+        allocation.chunk(),
+        group,
+        notBeforeMillis,
+        member -> member.since() <= allocation.epoch());
+  }
+
+  /// Whether a surplus member has been told of all that it had, and this is not waited for.
+  private static boolean emptied(Overlay state, Chunk chunk, Member member) {
+    return state
+            .get(Sweep.key(chunk.pg(), member.node()))
+            .filter(sweep -> sweep.isOf(member) && sweep.done())
+            .isPresent()
+        && state
+            .get(Garbage.key(chunk.id()))
+            .filter(row -> row.nodes().contains(member.node()))
+            .isEmpty();
+  }
+
   /// The members of a group are to delete a chunk. Nobody would ever confirm that of a group which
   /// has lost all of them.
-  static void note(Overlay state, ChunkId chunk, PlacementGroup group, long notBeforeMillis) {
-    if (!group.nodes().isEmpty()) {
-      state.put(new Garbage(chunk, group.id(), notBeforeMillis, group.nodes()));
+  ///
+  /// @param lacksIt of surplus members, which are forgotten only when no row names them
+  private static void note(
+      Overlay state,
+      ChunkId chunk,
+      PlacementGroup group,
+      long notBeforeMillis,
+      Predicate<Member> lacksIt) {
+    List<Integer> nodes =
+        group.members().stream()
+            .filter(member -> member.state() != State.SURPLUS || !lacksIt.test(member))
+            .map(Member::node)
+            .toList();
+    if (!nodes.isEmpty()) {
+      state.put(new Garbage(chunk, group.id(), notBeforeMillis, nodes));
     }
   }
 

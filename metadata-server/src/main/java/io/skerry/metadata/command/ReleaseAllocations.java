@@ -2,7 +2,6 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -48,8 +47,7 @@ public record ReleaseAllocations(
     if (allocation.isFileKey()) {
       FileContent.forgetFile(state, allocation.namespace(), allocation.chunk().low());
     } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
-      PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
-      GarbageRows.note(state, allocation.chunk(), group, nowMillis);
+      GarbageRows.discard(state, allocation, nowMillis);
     }
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.membership.RepairFacts;
+import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Divergence;
@@ -20,6 +21,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -147,6 +149,28 @@ class NodeDutyTest {
         List.of(new Debt(filling, before.pg(), before.id())), scene.store().all(Debt.class));
     assertTrue(facts.swept(group(before.pg()), member));
     assertFalse(facts.finished(group(before.pg()), member));
+  }
+
+  @Test
+  void deletionsThatGoOnKeepNoSurplusMember() {
+    Chunk chunk = chunk(3);
+    int surplus = changed(chunk, State.SURPLUS, State.FULL);
+    PlacementGroup group = group(chunk.pg());
+    Member member = group.member(surplus).orElseThrow();
+    scene.done(new SweepStep(0, 100, List.of()));
+    Overlay state = new Overlay(scene.store());
+    RepairFacts facts = new RepairFacts(List.of(state));
+    GarbageRows.discard(state, chunk, 0);
+    assertFalse(facts.finished(group, member), "it has the chunk still");
+
+    GarbageRows.confirm(state, chunk.id(), surplus);
+    GarbageRows.discard(state, chunk, 0);
+    assertTrue(facts.finished(group, member));
+    GarbageRows.discard(state, new Allocation(1, chunk.id(), 1, group.id(), member.since()), 0);
+    assertTrue(facts.finished(group, member));
+
+    GarbageRows.discard(state, new Allocation(1, chunk.id(), 1, group.id(), member.since() - 1), 0);
+    assertFalse(facts.finished(group, member), "that may have been written to it");
   }
 
   @Test
