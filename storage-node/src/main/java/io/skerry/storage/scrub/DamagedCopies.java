@@ -110,6 +110,10 @@ public final class DamagedCopies {
     return copies.values().stream().allMatch(Copy::told);
   }
 
+  synchronized List<ChunkKey> all() {
+    return List.copyOf(copies.keySet());
+  }
+
   public synchronized int size() {
     return copies.size();
   }

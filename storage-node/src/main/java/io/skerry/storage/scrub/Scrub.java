@@ -160,7 +160,7 @@ public final class Scrub implements AutoCloseable {
 
   /// Lets the store free room as long as it cannot meet damage on the way.
   private void gather() {
-    boolean allowed = surveyed && damaged.size() == 0;
+    boolean allowed = sound();
     if (allowed != gathering) {
       try {
         store.gather(allowed);
@@ -168,6 +168,15 @@ public final class Scrub implements AutoCloseable {
       } catch (ChunkRefusedException e) {
         log.atWarn().addKeyValue("why", e.getMessage()).log("gathering-not-set");
       }
+    }
+  }
+
+  /// Damage on other disks does not count: it may stay for good.
+  private boolean sound() {
+    try {
+      return surveyed && damaged.all().stream().noneMatch(key -> store.find(key).isPresent());
+    } catch (RuntimeException e) {
+      return false;
     }
   }
 
@@ -246,7 +255,7 @@ public final class Scrub implements AutoCloseable {
   /// Writes down how far it is, unless somebody has yet to be told of what was found on the way.
   private void keep() {
     if (damaged.allTold()) {
-      progress = progress.sound(surveyed && damaged.size() == 0);
+      progress = progress.sound(sound());
       write();
     }
   }

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What rots is found without anybody reading it, whatever happens to the node meanwhile.
 final class ScrubTest {
@@ -151,6 +153,20 @@ final class ScrubTest {
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
       assertTrue(node.scrub.endedMillis() > 0);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyDamageOnItsOwnDiskKeepsItFromFreeingRoom(boolean own) {
+    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+      node.awaitPass();
+      if (own) {
+        storeRotten(key(1, 1));
+      }
+      node.damaged.add(key(1, 1));
+      node.damaged.told(List.of(key(1, 1)));
+    }
+    assertEquals(!own, ScrubProgress.read(folder.resolve("scrub")).sound());
   }
 
   @Test
