@@ -1,5 +1,6 @@
 package io.skerry.storage.scrub;
 
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -51,6 +52,9 @@ public final class Scrub implements AutoCloseable {
   private volatile ScrubProgress progress;
   private long keptAtNanos = System.nanoTime();
   private long storedBytes;
+
+  /// The last chunk of the present run, as it was when the pass came there.
+  private Optional<ChunkKey> lastOfRun = Optional.empty();
 
   /// Whether all damage here is known: a pass has ended since anybody could not tell.
   private boolean surveyed;
@@ -134,6 +138,7 @@ public final class Scrub implements AutoCloseable {
         return Math.min(wait, LOOK_MILLIS_MAX);
       }
       progress = now.begun(clock.millis());
+      lastOfRun = Optional.empty();
     }
     if (!damaged.room()) {
       return TROUBLE_MILLIS; // what is found must be told to somebody
@@ -142,6 +147,10 @@ public final class Scrub implements AutoCloseable {
       storedBytes = store.bytes();
       List<ChunkKey> next = store.behind(progress.last(), KEYS_AT_ONCE);
       for (ChunkKey key : next) {
+        if (cameLater(key)) {
+          progress = progress.at(endOfRun(key));
+          return 0;
+        }
         check(key, () -> pace.bytesPerSecond(storedBytes, around.busy().getAsBoolean()));
         progress = progress.at(key);
         if (doubts.any() || !damaged.room() || around.paused().getAsBoolean()) {
@@ -156,6 +165,20 @@ public final class Scrub implements AutoCloseable {
       log.atWarn().addKeyValue("why", e.getMessage()).log("chunks-not-listed");
       return TROUBLE_MILLIS;
     }
+  }
+
+  /// Such chunks wait for the next pass: they may come faster than they are read.
+  private boolean cameLater(ChunkKey key) {
+    if (lastOfRun.filter(last -> endOfRun(last).equals(endOfRun(key))).isEmpty()) {
+      lastOfRun = store.upTo(endOfRun(key));
+      return false;
+    }
+    return key.chunk().low() > lastOfRun.get().chunk().low();
+  }
+
+  /// A run is what one metadata group has put into one placement group; it grows at its end.
+  private static ChunkKey endOfRun(ChunkKey key) {
+    return new ChunkKey(key.pg(), new ChunkId(key.chunk().high(), Long.MAX_VALUE));
   }
 
   /// Lets the store free room as long as it cannot meet damage on the way.

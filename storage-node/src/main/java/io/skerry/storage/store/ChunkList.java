@@ -34,6 +34,15 @@ final class ChunkList {
     return keys;
   }
 
+  static Optional<ChunkKey> upTo(ChunkDatabase.Handles handles, ChunkKey end)
+      throws RocksDBException {
+    try (RocksIterator rows = handles.db().newIterator(handles.chunks())) {
+      rows.seekForPrev(ChunkKeys.row(end));
+      rows.status();
+      return rows.isValid() ? Optional.of(ChunkKeys.of(rows.key())) : Optional.empty();
+    }
+  }
+
   /// The first chunk behind a key that has no row, of the family where new files go, unless it is
   /// too far away.
   static Optional<ChunkKey> bulkBehind(ChunkDatabase.Handles handles, ChunkKey absent)

@@ -90,6 +90,11 @@ public final class RocksChunkStore implements DiskStore {
     return database.readList(handles -> ChunkList.behind(handles, last, max));
   }
 
+  @Override
+  public Optional<ChunkKey> upTo(ChunkKey end) {
+    return database.readList(handles -> ChunkList.upTo(handles, end));
+  }
+
   /// Empty if there is none.
   private byte[] row(ChunkKey key) {
     return database.readList(h -> present(h.db().get(h.chunks(), ChunkKeys.row(key))));

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,6 +55,8 @@ final class ScrubTest {
 
   private final AtomicBoolean paused = new AtomicBoolean();
 
+  private BooleanSupplier busy = () -> false;
+
   /// One process of the node.
   private final class Running implements AutoCloseable {
     final DamagedCopies damaged = new DamagedCopies(nanos::get);
@@ -67,7 +70,7 @@ final class ScrubTest {
               damaged,
               doubts,
               new ScrubPace(period, bytesPerSecond),
-              new Scrub.Around(data.store(), () -> false, paused::get),
+              new Scrub.Around(data.store(), busy, paused::get),
               folder.resolve("scrub"),
               Clock.systemUTC());
       scrub.start();
@@ -114,6 +117,23 @@ final class ScrubTest {
       assertEquals(List.of(), node.damaged.news(GROUP + 1, 1_000));
       assertEquals(3, node.scrub.found().sum());
       assertTrue(node.scrub.bytesRead().sum() >= 597 * sealedBytes());
+    }
+  }
+
+  @Test
+  void aPassEndsThoughChunksComeAsFastAsTheyAreRead() {
+    IntStream.rangeClosed(1, 260).parallel().forEach(i -> CHUNK.storeIn(data.store(), key(1, i)));
+    storeRotten(key(2, 1));
+    AtomicLong last = new AtomicLong(260);
+    busy =
+        () -> { // asked with each read
+          CHUNK.storeIn(data.store(), key(1, last.incrementAndGet()));
+          return false;
+        };
+    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> node.scrub.endedMillis() > 0);
+      assertEquals(List.of(key(2, 1)), node.damaged.news(GROUP, 10));
+      assertEquals(262 * sealedBytes(), node.scrub.bytesRead().sum(), "damage is read twice");
     }
   }
 
