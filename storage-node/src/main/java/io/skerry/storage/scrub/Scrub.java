@@ -199,7 +199,8 @@ public final class Scrub implements AutoCloseable {
     try {
       return surveyed && damaged.all().stream().noneMatch(key -> store.find(key).isPresent());
     } catch (RuntimeException e) {
-      return false;
+      log.atWarn().addKeyValue("why", e.getMessage()).log("damage-not-located");
+      return false; // it may be here
     }
   }
 
