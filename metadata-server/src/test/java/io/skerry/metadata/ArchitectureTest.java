@@ -20,11 +20,14 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /// The architecture of the metadata server as rules: who may know whom, and what the core must not
 /// do.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-  private static final JavaClasses MAIN =
+  /// Not static: it is large, and later tests need the heap.
+  private final JavaClasses imported =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.skerry.metadata");
@@ -76,8 +79,8 @@ class ArchitectureTest {
           "java.util.Collection.parallelStream",
           "java.util.stream.Stream.parallel");
 
-  private static void check(ArchRule rule) {
-    rule.check(MAIN);
+  private void check(ArchRule rule) {
+    rule.check(imported);
   }
 
   @Test

@@ -15,17 +15,20 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /// What may know what inside the client.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
-  private static final JavaClasses CLASSES =
+  /// Not static: it is large, and later tests need the heap.
+  private final JavaClasses imported =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.skerry.client");
 
   @Test
   void somethingIsChecked() {
-    assertFalse(CLASSES.isEmpty());
+    assertFalse(imported.isEmpty());
   }
 
   @Test
@@ -36,7 +39,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.skerry.proto.rpc..", "io.grpc..", "io.netty..", "com.google..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -51,7 +54,7 @@ final class ArchitectureTest {
         .areDeclaredInClassesThat()
         .resideInAPackage("io.skerry.client")
         .should(speakOfPublicTypes())
-        .check(CLASSES);
+        .check(imported);
   }
 
   private static ArchCondition<JavaMethod> speakOfPublicTypes() {
@@ -77,14 +80,14 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("..client.metadata..", "..client.data..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideInAPackage("..client.metadata..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..client.data..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
@@ -102,19 +105,19 @@ final class ArchitectureTest {
             "io.grpc..",
             "io.netty..",
             "com.google..")
-        .check(CLASSES);
+        .check(imported);
     noClasses()
         .that()
         .resideOutsideOfPackage("..client.nio..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("..client.nio..")
-        .check(CLASSES);
+        .check(imported);
   }
 
   @Test
   void internalPackagesHaveNoCycles() {
-    slices().matching("io.skerry.client.(*)..").should().beFreeOfCycles().check(CLASSES);
+    slices().matching("io.skerry.client.(*)..").should().beFreeOfCycles().check(imported);
   }
 
   @Test
@@ -125,6 +128,6 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.grpc.netty..", "io.netty..")
-        .check(CLASSES);
+        .check(imported);
   }
 }

@@ -116,7 +116,9 @@ final class JointReadTest {
   void fastStreamsFetchFarAheadOnlyWhileMemoryIsPlenty() throws Exception {
     CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
     try (FileWriter writer = skerry.files().create(PATH, options)) {
-      writer.write(new byte[36 * RANGE]);
+      for (int i = 0; i < 36; i++) {
+        writer.write(CONTENT, 0, RANGE);
+      }
     }
     try (FileReader reader = skerry.files().open(PATH)) {
       ReadCursor far = pausedAfter(reader, 20);
@@ -135,7 +137,9 @@ final class JointReadTest {
 
   private static ReadCursor pausedAfter(FileReader reader, int ranges) throws IOException {
     InputStream stream = reader.stream();
-    stream.readNBytes(ranges * RANGE);
+    for (int i = 0; i < ranges; i++) {
+      stream.readNBytes(RANGE);
+    }
     return (ReadCursor) stream;
   }
 

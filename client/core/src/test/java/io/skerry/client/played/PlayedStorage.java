@@ -1,5 +1,7 @@
 package io.skerry.client.played;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -65,6 +67,9 @@ public final class PlayedStorage extends ChunkServiceImplBase {
   }
 
   private static final int NEAR_BYTES = 1 << 20;
+
+  /// The copies of a block share their memory: all nodes of all tests have one heap.
+  private static final Interner<ByteString> BLOCKS = Interners.newWeakInterner();
 
   private final int node;
   private final Map<ChunkId, Stored> chunks = new ConcurrentHashMap<>();
@@ -223,7 +228,7 @@ public final class PlayedStorage extends ChunkServiceImplBase {
         int full = blockBytes + SealedLayout.TAG_BYTES;
         int length = run.getLengthsCount() > 0 ? run.getLengths(i) : full;
         int end = Math.min(payload.size(), at + length);
-        blocks.add(payload.substring(at, end));
+        blocks.add(BLOCKS.intern(payload.substring(at, end)));
         at = end;
       }
     }
