@@ -195,7 +195,10 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
       GarbageRows.confirm(state, chunk.id(), node);
       return job;
     }
-    if (!enoughOthers(state, job.group(), chunk.id())) {
+    // No later commit has counted on this member, and under load some are always owed by another.
+    // What it may have of them still goes only when enough others hold it: see NodeTasks.
+    boolean countedOn = chunk.epoch() < job.sweep().since();
+    if (countedOn && !enoughOthers(state, job.group(), chunk.id())) {
       return job.with(job.sweep().withRest());
     }
     if (owed) {

@@ -43,9 +43,7 @@ final class AwaitedWriters {
   /// Whether the members that leave are needed for a commit, or for what one has just brought:
   /// readers are sent to no surplus member, so a full one must have fetched it first.
   boolean need(PlacementGroup group) {
-    return !in(group).isEmpty()
-        || (!group.full().isEmpty()
-            && group.full().stream().allMatch(node -> facts.owed(node, group.id(), 1) > 0));
+    return !in(group).isEmpty() || facts.owedByAllFull(group);
   }
 
   /// The word of a session counts only where it has a chunk to commit.

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 public final class RepairFacts {
   private static final int PAGE = 4_096;
 
+  /// New chunks of a data group that a member may have missed, and yet become full.
+  private static final int MISSED_MAX = 256;
+
   private final List<StateReader> groups;
 
   /// @param groups one reader of each data group
@@ -68,16 +71,31 @@ public final class RepairFacts {
                     .isPresent());
   }
 
-  /// Whether nothing remains to be done for a filling or surplus member: it owes nothing, or has
+  /// Whether nothing remains to be done for a filling or surplus member: it has caught up, or has
   /// nothing left to delete.
   public boolean finished(PlacementGroup group, Member member) {
     if (!swept(group, member)) {
       return false;
     }
     return member.state() == State.FILLING
-        ? groups.stream()
-            .allMatch(state -> state.scan(Debt.of(member.node(), group.id()), 1).isEmpty())
+        ? groups.stream().allMatch(state -> caughtUp(state, group, member))
         : groups.stream().noneMatch(state -> deleting(state, member.node(), group.id()));
+  }
+
+  /// Whether a member owes no more than a few chunks that were committed while it took part. One
+  /// that writers keep leaving behind always does, full or not (ADR 0128).
+  private static boolean caughtUp(StateReader state, PlacementGroup group, Member member) {
+    List<Debt> debts = state.scan(Debt.of(member.node(), group.id()), MISSED_MAX + 1);
+    return debts.size() <= MISSED_MAX
+        && debts.stream().allMatch(debt -> missed(state, debt, member));
+  }
+
+  private static boolean missed(StateReader state, Debt debt, Member member) {
+    return !debt.replace()
+        && state
+            .get(Chunk.key(debt.chunk()))
+            .filter(it -> it.epoch() >= member.since())
+            .isPresent();
   }
 
   /// Whether a node has been told to delete a chunk of a group, and has not yet.
@@ -99,6 +117,15 @@ public final class RepairFacts {
   /// Copies that a node still has to fetch for a placement group, counted up to a limit.
   long owed(int node, int pg, int limit) {
     return groups.stream().mapToLong(state -> state.scan(Debt.of(node, pg), limit).size()).sum();
+  }
+
+  /// Whether a group has full members, and a chunk that none of them holds.
+  boolean owedByAllFull(PlacementGroup group) {
+    List<Integer> full = group.full();
+    return !full.isEmpty()
+        && full.stream().allMatch(node -> owed(node, group.id(), 1) > 0)
+        && groups.stream()
+            .anyMatch(state -> owedByAll(state, group.id(), full).findAny().isPresent());
   }
 
   /// Whether another full member of these groups is known not to hold what it should.

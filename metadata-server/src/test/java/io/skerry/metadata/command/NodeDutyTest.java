@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.membership.NodeTasks;
 import io.skerry.metadata.membership.RepairFacts;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
@@ -30,6 +31,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Draining and removing nodes, and the sweeps that follow from changed memberships.
@@ -293,5 +296,59 @@ class NodeDutyTest {
 
     assertEquals(1, told.size());
     assertEquals(told, scene.store().all(Garbage.class));
+  }
+
+  /// A chunk that is committed to a group as it is now, without one member.
+  private static ChunkId missedBy(Overlay state, int node, PlacementGroup group, int number) {
+    ChunkId id = ChunkId.of(1, 1, 1_000 + number);
+    state.put(new Chunk(id, 1, group.id(), group.epoch(), 1, 10, 0, 10));
+    state.put(new Debt(node, group.id(), id));
+    return id;
+  }
+
+  @Test
+  void aMemberThatMissesSomeNewChunksBecomesFull() {
+    Chunk before = chunk(3);
+    int filling = changed(before, State.LEAVING, State.FILLING);
+    PlacementGroup group = group(before.pg());
+    Member member = group.member(filling).orElseThrow();
+    scene.done(new SweepStep(0, 100, List.of()));
+    Overlay state = new Overlay(scene.store());
+    RepairFacts facts = new RepairFacts(List.of(state));
+
+    ChunkId missed = missedBy(state, filling, group, 0);
+    assertFalse(facts.finished(group, member), "it lacks an old one");
+    state.delete(Debt.key(filling, group.id(), before.id()));
+    assertTrue(facts.finished(group, member));
+
+    state.put(new Debt(filling, group.id(), missed, true));
+    assertFalse(facts.finished(group, member), "it has spoilt one");
+    for (int number = 0; number < 300; number++) {
+      missedBy(state, filling, group, number);
+    }
+    assertFalse(facts.finished(group, member), "it does not keep up");
+  }
+
+  @Test
+  void p6NewChunksThatAnotherOwesHoldUpNoDrainAndAreNotDeleted() {
+    Chunk before = chunk(3);
+    int surplus = changed(before, State.SURPLUS, State.FULL);
+    PlacementGroup group = group(before.pg());
+    int slow = group.full().getFirst();
+    Overlay state = new Overlay(scene.store());
+    ChunkId missed = missedBy(state, slow, group, 0);
+
+    var _ = new SweepStep(0, 100, List.of()).decide(state);
+    assertTrue(new RepairFacts(List.of(state)).unneeded(surplus, List.of(group)));
+    assertEquals(Set.of(before.id()), deletes(state, surplus));
+    state.delete(Debt.key(slow, group.id(), missed));
+    assertEquals(Set.of(before.id(), missed), deletes(state, surplus));
+  }
+
+  private static Set<ChunkId> deletes(StateReader state, int node) {
+    return new NodeTasks()
+        .deletes(state, node, Long.MAX_VALUE, chunk -> false).stream()
+            .map(Garbage::chunk)
+            .collect(Collectors.toSet());
   }
 }

@@ -86,10 +86,13 @@ class RepairReportTest {
     assertFalse(new AwaitedWriters(facts).need(group(2, State.LEAVING)), "it has no chunk there");
 
     state.delete(given.key());
+    state.put(LoneChunks.of(1, 1, 100));
     group.full().forEach(node -> state.put(new Debt(node, 1, chunk(1))));
     assertTrue(new AwaitedWriters(facts).need(group), "committed, and only on who leaves");
     state.delete(Debt.key(4, 1, chunk(1)));
     assertFalse(new AwaitedWriters(facts).need(group));
+    state.put(new Debt(4, 1, chunk(2)));
+    assertFalse(new AwaitedWriters(facts).need(group), "all owe something, but not the same");
   }
 
   @Test
