@@ -12,9 +12,12 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -145,49 +148,70 @@ final class Purge {
 
     private static final long ROUND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /// No row has a lower number.
-    private long lowest;
+    /// Numbers of the rows in front of `next`. They are looked up one by one: between them lie the
+    /// traces of all that was purged while they were open.
+    private final NavigableSet<Long> passed = new TreeSet<>();
+
+    /// Where this round goes on among them.
+    private long again;
 
     private long next;
-    private long passed;
     private long roundNanos;
     private PurgeStep.Start last = PurgeStep.Start.BEGINNING;
 
     void reset() {
-      lowest = 0;
+      passed.clear();
+      again = 0;
       next = 0;
-      passed = 0;
       last = PurgeStep.Start.BEGINNING;
     }
 
     /// Begins a round unless the last one was a moment ago and had much to pass over.
     void begin(long nowNanos) {
-      if (nowNanos - roundNanos >= Math.min(passed * NANOS_PER_ROW, ROUND_NANOS_MAX)) {
+      if (nowNanos - roundNanos >= Math.min(passed.size() * NANOS_PER_ROW, ROUND_NANOS_MAX)) {
         roundNanos = nowNanos;
-        next = lowest;
-        passed = 0;
+        again = 0;
       }
     }
 
     /// The first inode that nobody has open; empty if there is none left in this round.
     Optional<PurgeStep.Start> next(StateReader state, Predicate<Detached> held) {
-      RowRange<Detached> range = Detached.from(next);
+      Optional<PurgeStep.Start> start =
+          closed(state, held)
+              .or(() -> further(state, held))
+              .map(row -> new PurgeStep.Start(row.sequence(), entry(state, row)));
+      last = start.orElse(last);
+      return start;
+    }
+
+    /// The next of those that were passed over which is open no more.
+    private Optional<Detached> closed(StateReader state, Predicate<Detached> held) {
+      for (Iterator<Long> rest = passed.tailSet(again).iterator(); rest.hasNext(); ) {
+        again = rest.next();
+        Optional<Detached> row = state.get(Detached.key(again));
+        if (row.isEmpty()) {
+          rest.remove();
+        } else if (!held.test(row.get())) {
+          return row;
+        }
+      }
+      again = Long.MAX_VALUE;
+      return Optional.empty();
+    }
+
+    private Optional<Detached> further(StateReader state, Predicate<Detached> held) {
       while (true) {
-        List<Detached> page = state.scan(range, PAGE);
+        List<Detached> page = state.scan(Detached.from(next), PAGE);
         for (Detached row : page) {
           next = row.sequence();
-          lowest = passed == 0 ? next : lowest;
           if (!held.test(row)) {
-            last = new PurgeStep.Start(next, entry(state, row));
-            return Optional.of(last);
+            return Optional.of(row);
           }
-          passed++;
-          next++;
+          passed.add(next++);
         }
         if (page.size() < PAGE) {
           return Optional.empty();
         }
-        range = Detached.from(next);
       }
     }
 

@@ -234,4 +234,24 @@ class PurgeTest {
     purge();
     assertEquals(1, scene.store().all(Inode.class).size());
   }
+
+  @Test
+  void whatStaysOpenMakesNoRoundWalkOverWhatWasPurgedSince() {
+    for (int i = 0; i < 100; i++) {
+      Inode directory = scene.directory(ALICE, "d", 0755);
+      scene.file(ALICE, "d/f", 0644);
+      if (i == 0) {
+        open.add(directory.id());
+      }
+      delete("d");
+      purge();
+    }
+    traces.walked = 0;
+    purge();
+    assertTrue(traces.walked <= 1, () -> traces.walked + " traces");
+
+    open.clear();
+    purge();
+    assertEquals(List.of(), scene.store().all(Detached.class));
+  }
 }
