@@ -38,6 +38,7 @@ public final class CompactionDesk {
   private static final int KNOWN_MAX = 10_000;
 
   private final Map<RowKey<Fragmented>, Lease> leases = new HashMap<>();
+  private final RoundLength round = new RoundLength();
   private Optional<RowKey<Fragmented>> last = Optional.empty();
   private int turn;
 
@@ -56,7 +57,10 @@ public final class CompactionDesk {
     Optional<Fragmented> area = find(state, nowMillis);
     area.ifPresent(
         mark -> {
-          last = Optional.of(mark.key());
+          if (last.filter(key -> mark.key().compareTo(key) <= 0).isPresent()) {
+            round.ended();
+          }
+          last = round.step() ? Optional.empty() : Optional.of(mark.key());
           if (leases.size() >= KNOWN_MAX) {
             leases.values().removeIf(lease -> lease.untilMillis() <= nowMillis);
           }

@@ -282,7 +282,7 @@ public final class GroupSteps {
         ServiceCommands.submit(replica, new ForgetNode(node, garbage, FORGOTTEN_ROWS));
         foundInPass.add(node);
       }
-      if (!page.isEmpty()) {
+      if (page.size() == FORGOTTEN_ROWS) {
         forgottenUpTo.put(node, page.get(page.size() - 1).key());
         continue;
       }

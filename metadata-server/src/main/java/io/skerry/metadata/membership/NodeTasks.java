@@ -51,6 +51,7 @@ public final class NodeTasks {
   private static final int ROWS_MAX = 4_096;
 
   private final Map<Integer, RowKey<Garbage>> garbageSeen = new ConcurrentHashMap<>();
+  private final Map<Integer, RoundLength> garbageRounds = new ConcurrentHashMap<>();
   private final Map<Integer, RowKey<Debt>> debtsSeen = new ConcurrentHashMap<>();
   private final Map<Integer, RowKey<Debt>> atRiskSeen = new ConcurrentHashMap<>();
   private final Map<Integer, Integer> turns = new ConcurrentHashMap<>();
@@ -105,15 +106,22 @@ public final class NodeTasks {
         }
       }
     }
-    passed(page, garbageSeen, node);
+    RoundLength round = garbageRounds.computeIfAbsent(node, any -> new RoundLength());
+    if (passed(page, garbageSeen, node)) {
+      round.ended();
+    } else if (round.step()) {
+      garbageSeen.remove(node);
+    }
     return due;
   }
 
   /// A short page ends the round. An empty one may never come: new rows appear at the end.
-  private static void passed(List<?> page, Map<Integer, ?> seen, int node) {
-    if (page.size() < ROWS_MAX) {
+  private static boolean passed(List<?> page, Map<Integer, ?> seen, int node) {
+    boolean last = page.size() < ROWS_MAX;
+    if (last) {
       seen.remove(node);
     }
+    return last;
   }
 
   private static Optional<Chunk> living(StateReader state, Garbage row) {
@@ -121,7 +129,7 @@ public final class NodeTasks {
   }
 
   /// Whether a copy may go now (P6). Nobody needs those of a dead chunk. That enough others have a
-  /// living one was seen when its row was written, which may be long ago.
+  /// living one was seen long ago, if at all.
   private static boolean mayGo(StateReader state, Garbage row, int node) {
     Optional<Chunk> living = living(state, row);
     if (living.isEmpty()) {

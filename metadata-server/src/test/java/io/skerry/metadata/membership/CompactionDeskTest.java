@@ -11,8 +11,10 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -85,5 +87,31 @@ final class CompactionDeskTest {
       found = desk.take(store, NOW);
     }
     assertEquals(new InodeId(2 * MANY), found.orElseThrow().inode());
+  }
+
+  @Test
+  void filesThatKeepComingHideNoOlder() {
+    Fragmented old = area(1, 100, 0);
+    int turns = 0;
+    for (int inode = 2; inode < 200; inode++) {
+      area(inode, 100, 0);
+      if (desk.take(store, NOW).equals(Optional.of(old))) {
+        desk.finished(old.key(), /* changed= */ false, NOW);
+        turns++;
+      }
+    }
+    assertTrue(turns > 1);
+  }
+
+  @Test
+  void manyAreasThatAreNeverDoneAllGetTheirTurn() {
+    Set<Fragmented> waiting = new HashSet<>();
+    IntStream.rangeClosed(1, 300).forEach(inode -> waiting.add(area(inode, 100, 0)));
+    for (int turn = 0; turn < 900; turn++) {
+      Fragmented area = desk.take(store, NOW).orElseThrow();
+      desk.finished(area.key(), /* changed= */ false, NOW);
+      waiting.remove(area);
+    }
+    assertEquals(Set.of(), waiting);
   }
 }

@@ -18,6 +18,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,5 +174,22 @@ class NodeTasksTest {
     List<NodeTasks.Fetch> fetches = tasks.fetches(state, 4);
     assertTrue(NodeTasks.busy(node, List.of(), fetches));
     assertFalse(NodeTasks.busy(full, List.of(), fetches));
+  }
+
+  @Test
+  void p10GarbageThatComesFasterThanItIsLookedAtHidesNoOlder() {
+    long counter = FREE.low();
+    List<ChunkId> deleted = List.of();
+    for (int beat = 0; beat < 70 && deleted.isEmpty(); beat++) {
+      List<Change> young = new ArrayList<>();
+      while (young.size() < 4_100) {
+        young.add(
+            new Change.Put(
+                new Garbage(ChunkId.of(1, 1, ++counter), 1, 2 * NOT_BEFORE, List.of(3))));
+      }
+      store.commit(2 + beat, young);
+      deleted = deletes(3, NOT_BEFORE - 1 + beat);
+    }
+    assertEquals(List.of(FREE), deleted);
   }
 }
