@@ -66,6 +66,9 @@ final class EntryLog implements Closeable {
     for (Map.Entry<Integer, Integer> end : ends.entrySet()) {
       log.used.add(log.opened(end.getKey(), files, end.getValue()));
     }
+    if (!log.used.isEmpty()) {
+      log.used.getLast().force(); // Raft confirms what it finds here without writing it again
+    }
     for (Map.Entry<Integer, Path> file : files.entrySet()) {
       if (Files.size(file.getValue()) <= Segment.HEADER_BYTES) {
         Files.delete(file.getValue());

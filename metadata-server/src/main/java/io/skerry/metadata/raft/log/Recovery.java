@@ -32,19 +32,12 @@ final class Recovery {
   private long first = 1;
   private long sequence;
 
-  /// A frame with the places of its entries, and the indexes of those that name members.
-  private record Kept(Frame frame, List<Place> places, List<Long> memberships) {}
-
-  /// One file with its frames from the beginning, as far as each follows the one before.
-  private record Written(int number, List<Kept> frames, int end, long highestBeyond) {
-    long firstSequence() {
-      return frames.getFirst().frame().sequence();
-    }
-
-    long lastSequence() {
-      return frames.getLast().frame().sequence();
-    }
-  }
+  /// One file with its frames from the beginning, as far as each follows the one before. They are
+  /// read again when they are needed: a log has millions.
+  ///
+  /// @param firstSequence 0 if it has none
+  private record Written(
+      int number, long firstSequence, long lastSequence, int end, long highestBeyond) {}
 
   /// @param paths of the log's files by their numbers
   Recovery(Path directory, Map<Integer, Path> paths) throws IOException {
@@ -66,39 +59,24 @@ final class Recovery {
   }
 
   private static Written scan(int number, ByteBuffer bytes, long salt) {
-    List<Kept> frames = new ArrayList<>();
     int at = Segment.HEADER_BYTES;
+    long first = 0;
     long last = 0;
     for (Optional<Frame> next = Frame.at(bytes, at, salt);
         next.isPresent() && (last == 0 || next.get().sequence() == last + 1);
         next = Frame.at(bytes, at, salt)) {
-      frames.add(kept(number, next.get(), bytes, at + Frame.HEADER_BYTES));
       last = next.get().sequence();
+      first = first == 0 ? last : first;
       at += next.get().bytes();
     }
-    return new Written(number, frames, at, Frame.highest(bytes, at, salt));
-  }
-
-  private static Kept kept(int number, Frame frame, ByteBuffer bytes, int from) {
-    Kept kept = new Kept(frame, new ArrayList<>(frame.count()), new ArrayList<>());
-    int at = from;
-    for (int i = 0; i < frame.count(); i++) {
-      int header = bytes.getInt(at);
-      ByteBuffer entry = bytes.slice(at + LoggedEntry.HEADER_BYTES, LoggedEntry.length(header));
-      kept.places().add(Place.of(number, at, entry));
-      if (LoggedEntry.membership(header)) {
-        kept.memberships().add(frame.start() + i);
-      }
-      at += LoggedEntry.HEADER_BYTES + LoggedEntry.length(header);
-    }
-    return kept;
+    return new Written(number, first, last, at, Frame.highest(bytes, at, salt));
   }
 
   /// Follows the newest frames back through the files, then does again what they say.
-  void replay() throws DamagedLogException {
+  void replay() throws IOException {
     List<Written> newest =
         files.stream()
-            .filter(file -> !file.frames().isEmpty())
+            .filter(file -> file.firstSequence() != 0)
             .sorted(Comparator.comparingLong(Written::firstSequence).reversed())
             .toList();
     for (Written file : newest) {
@@ -110,11 +88,12 @@ final class Recovery {
     sequence = chain.isEmpty() ? 0 : chain.getLast().lastSequence();
     for (Written file : files) {
       if (file.highestBeyond() > sequence) {
-        throw new DamagedLogException(
-            "the Raft log in " + directory + " is damaged in " + EntryLog.name(file.number()));
+        throw damaged(file);
       }
     }
-    chain.forEach(file -> file.frames().forEach(this::redo));
+    for (Written file : chain) {
+      redo(file);
+    }
     if (next > first && begin > first) {
       throw new DamagedLogException(
           "the Raft log in " + directory + " has lost entries " + first + " to " + (begin - 1));
@@ -123,8 +102,22 @@ final class Recovery {
     memberships.removeIf(index -> index < first);
   }
 
-  private void redo(Kept kept) {
-    Frame frame = kept.frame();
+  private DamagedLogException damaged(Written file) {
+    return new DamagedLogException(
+        "the Raft log in " + directory + " is damaged in " + EntryLog.name(file.number()));
+  }
+
+  private void redo(Written file) throws IOException {
+    ByteBuffer bytes =
+        ByteBuffer.wrap(Files.readAllBytes(directory.resolve(EntryLog.name(file.number()))));
+    for (int at = Segment.HEADER_BYTES; at < file.end(); ) {
+      Frame frame = Frame.at(bytes, at, salt.orElseThrow()).orElseThrow(() -> damaged(file));
+      redo(file.number(), frame, bytes, at + Frame.HEADER_BYTES);
+      at += frame.bytes();
+    }
+  }
+
+  private void redo(int file, Frame frame, ByteBuffer bytes, int from) {
     if (frame.start() > next || frame.start() < begin) {
       places.dropLast(places.size());
       begin = frame.start();
@@ -132,8 +125,16 @@ final class Recovery {
       places.dropLast(next - frame.start());
     }
     memberships.removeIf(index -> index >= frame.start());
-    kept.places().forEach(places::add);
-    memberships.addAll(kept.memberships());
+    int at = from;
+    for (int i = 0; i < frame.count(); i++) {
+      int header = bytes.getInt(at);
+      ByteBuffer entry = bytes.slice(at + LoggedEntry.HEADER_BYTES, LoggedEntry.length(header));
+      places.add(Place.of(file, at, entry));
+      if (LoggedEntry.membership(header)) {
+        memberships.add(frame.start() + i);
+      }
+      at += LoggedEntry.HEADER_BYTES + LoggedEntry.length(header);
+    }
     next = frame.next();
     first = frame.first();
   }

@@ -68,6 +68,11 @@ final class Segment implements Closeable {
     }
   }
 
+  /// Makes durable what a process has written that was killed before it could.
+  void force() throws IOException {
+    out.force(false);
+  }
+
   int number() {
     return number;
   }
