@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
 final class CommitLoop implements AutoCloseable {
   static final int QUEUE_MAX = 8_192;
 
+  static final int ENTRY_BYTES_MAX = 48 << 20;
+
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
-  private static final int ENTRY_BYTES_MAX = 48 << 20;
   private static final long DECISION_MILLIS = 5_000;
   private static final long POLL_MILLIS = 500;
   private static final long CLOSE_MILLIS = 10_000;

@@ -342,6 +342,8 @@ public final class GroupReplica implements AutoCloseable {
     GroupStateMachine machine = new GroupStateMachine(identity, store, events);
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
     transport.enter(settings.name(), lease);
+    transport.onUnreadable(
+        settings.directory().resolve(NodeTuning.SNAPSHOT), events::renewSnapshot);
     TransportOptions options = new TransportOptions(transport, lease, events::others);
     LoneVote vote = succession.loneVote();
     if (!ElectionTimers.with(

@@ -37,6 +37,11 @@ public final class NodeTuning {
   private static final int APPEND_BUFFER_BYTES = 1 << 20;
   private static final int FILE_BLOCK_BYTES = 1 << 20;
 
+  /// Entries stay on the heap until they are applied, and may come faster. More than the one entry
+  /// that may be undecided: behind that a new leader's first must be taken, or none is ever
+  /// applied.
+  private static final long UNAPPLIED_BYTES_MAX = CommitLoop.ENTRY_BYTES_MAX + (8L << 20);
+
   private NodeTuning() {}
 
   /// Sets what JRaft reads once for the process; before anything else of it is used.
@@ -105,6 +110,7 @@ public final class NodeTuning {
     options.setDisruptorBufferSize(DISRUPTOR_EVENTS);
     options.setMaxReplicatorInflightMsgs(INFLIGHT_MESSAGES_MAX);
     options.setMaxAppendBufferSize(APPEND_BUFFER_BYTES);
+    options.setMaxLogsInMemoryBytes(UNAPPLIED_BYTES_MAX);
     options.setMaxByteCountPerRpc(FILE_BLOCK_BYTES);
     return options;
   }

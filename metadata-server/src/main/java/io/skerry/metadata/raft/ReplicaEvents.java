@@ -148,6 +148,11 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return done;
   }
 
+  /// The last snapshot is of no use. Raft makes another only if something has changed since.
+  void renewSnapshot() {
+    tell(() -> startSnapshot(made -> {}));
+  }
+
   private void startSnapshot(Consumer<Boolean> done) {
     bytesSinceSnapshot.set(0);
     node.snapshot(status -> done.accept(status.isOk()));

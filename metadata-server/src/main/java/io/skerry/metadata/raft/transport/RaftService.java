@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 final class RaftService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
   private static final int THREADS = 6;
+  private static final int DOWNLOADS_MAX = 1_024;
   private static final int QUEUE = 2_048;
   private static final int IDLE_SECONDS = 30;
   private static final String SENDER_FIELD = "server_id";
@@ -50,12 +52,26 @@ final class RaftService implements AutoCloseable {
   private final Predicate<String> blocked;
   private final Map<String, LeaseBook> leases;
   private final ThreadPoolExecutor executor;
+
+  /// Each snapshot that is fetched keeps a thread, perhaps for hours: not one that votes need.
+  private final ThreadPoolExecutor downloads =
+      new ThreadPoolExecutor(
+          0,
+          DOWNLOADS_MAX,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
+
+  private final UnreadableSnapshots unreadable;
   private final AppendEntriesRequestProcessor appendEntries;
   private final Map<RaftMethod, RpcProcessor<?>> processors = new EnumMap<>(RaftMethod.class);
 
   /// @param blocked addresses whose messages are dropped
   /// @param leases books of the groups, filled as they start
-  RaftService(Predicate<String> blocked, Map<String, LeaseBook> leases) {
+  RaftService(
+      Predicate<String> blocked, Map<String, LeaseBook> leases, UnreadableSnapshots unreadable) {
+    this.unreadable = unreadable;
     this.blocked = blocked;
     this.leases = leases;
     this.executor =
@@ -71,7 +87,7 @@ final class RaftService implements AutoCloseable {
     processors.put(RaftMethod.APPEND_ENTRIES, appendEntries);
     processors.put(RaftMethod.REQUEST_VOTE, new RequestVoteRequestProcessor(executor));
     processors.put(RaftMethod.REQUEST_INVITED_VOTE, new RequestVoteRequestProcessor(executor));
-    processors.put(RaftMethod.INSTALL_SNAPSHOT, new InstallSnapshotRequestProcessor(executor));
+    processors.put(RaftMethod.INSTALL_SNAPSHOT, new InstallSnapshotRequestProcessor(downloads));
     processors.put(RaftMethod.GET_FILE, new GetFileRequestProcessor(executor));
     processors.put(RaftMethod.TIMEOUT_NOW, new TimeoutNowRequestProcessor(executor));
     processors.put(RaftMethod.READ_INDEX, new ReadIndexRequestProcessor(executor));
@@ -95,6 +111,7 @@ final class RaftService implements AutoCloseable {
   public void close() {
     appendEntries.destroy();
     executor.shutdownNow();
+    downloads.shutdownNow();
   }
 
   private void unary(RaftMethod method, Message request, StreamObserver<Message> answer) {
@@ -116,7 +133,7 @@ final class RaftService implements AutoCloseable {
             new PeerConnection(() -> {}),
             response -> {
               publish(request, response);
-              call.onNext(response);
+              call.onNext(unreadable.told(method, response));
               call.onCompleted();
             });
     if (!dispatch(method, request, reply)) {
@@ -173,7 +190,7 @@ final class RaftService implements AutoCloseable {
   /// Log entries of one peer and group have a thread of their own, which keeps them in order.
   private Executor executorOf(RpcProcessor<Message> processor, RaftMethod method, Message request) {
     if (!(request instanceof AppendEntriesRequest entries)) {
-      return executor;
+      return processor.executor();
     }
     Executor chosen =
         processor

@@ -13,6 +13,7 @@ import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
@@ -42,6 +43,7 @@ public final class RaftTransport implements AutoCloseable {
   private final String selfAddress;
   private final SslContext tls;
   private final RaftService service;
+  private final UnreadableSnapshots unreadable = new UnreadableSnapshots();
   private final Set<String> blocked = ConcurrentHashMap.newKeySet();
   private final Set<GroupRpcClient> clients = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -57,7 +59,7 @@ public final class RaftTransport implements AutoCloseable {
     } catch (SSLException e) {
       throw new UncheckedIOException("no TLS context from this server's certificate", e);
     }
-    this.service = new RaftService(blocked::contains, leases);
+    this.service = new RaftService(blocked::contains, leases, unreadable);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());
@@ -80,6 +82,11 @@ public final class RaftTransport implements AutoCloseable {
   /// Where messages of this group are written down from now on; before its node starts.
   public void enter(String group, LeaseBook book) {
     leases.put(group, book);
+  }
+
+  /// Calls back when a peer cannot be given a snapshot in this folder; the action must not wait.
+  public void onUnreadable(Path snapshots, Runnable action) {
+    unreadable.watch(snapshots, action);
   }
 
   /// The connection to a peer, for other calls than Raft's.
