@@ -17,6 +17,7 @@ import io.skerry.proto.security.Behalf;
 import io.skerry.proto.security.PeerCertificate;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class Audit implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
 
+  private static final String MAY_BE_DONE = "; it may be done all the same";
   private static final Set<String> ON_FILES =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
@@ -66,8 +68,10 @@ public final class Audit implements ServerInterceptor {
       record(identity.principal(), what, Origin.address(), "done");
       return reply;
     } catch (Failure e) {
-      if (!e.code().retryable() && identity.role() == Role.ADMIN) {
-        record(identity.principal(), what, Origin.address(), e.code() + ": " + e.getMessage());
+      boolean open = e.code() == ErrorCode.RETRY;
+      if ((open || !e.code().retryable()) && identity.role() == Role.ADMIN) {
+        String result = e.code() + ": " + e.getMessage();
+        record(identity.principal(), what, Origin.address(), open ? result + MAY_BE_DONE : result);
       }
       throw e;
     }
@@ -94,7 +98,7 @@ public final class Audit implements ServerInterceptor {
 
       @Override
       public void onCancel() {
-        watched.ended("the caller did not wait; it may be done all the same");
+        watched.ended("the caller did not wait" + MAY_BE_DONE);
         super.onCancel();
       }
     };

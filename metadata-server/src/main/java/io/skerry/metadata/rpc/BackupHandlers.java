@@ -123,8 +123,8 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
   private long change(String what, RequestId id, Function<Caller, Command> command) {
     GroupReplica root = access.root();
     Caller caller = access.admin();
-    GroupCalls.Applied applied = mutations.submit(root, caller, id, command.apply(caller));
-    Audit.record(caller.principal(), what, Origin.address(), "done");
+    GroupCalls.Applied applied =
+        Audit.change(what, () -> mutations.submit(root, caller, id, command.apply(caller)));
     return applied.outcome().ids().isEmpty() ? 0 : applied.id();
   }
 

@@ -106,9 +106,7 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
 
   /// Makes an administrator's change, and writes down who made it.
   private Namespace change(String what, RequestId id, Function<Caller, Command> command) {
-    Namespace changed = namespaces.change(id, command);
-    Audit.record(Access.identity().principal(), what, Origin.address(), "done");
-    return changed;
+    return Audit.change(what, () -> namespaces.change(id, command));
   }
 
   private NamespaceKeyInfo message(Namespace namespace, RootRows rows) {

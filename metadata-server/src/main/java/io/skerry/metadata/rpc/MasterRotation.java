@@ -73,10 +73,12 @@ final class MasterRotation {
     MasterKeyUse use =
         new MasterKeyUse(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
     List<RotateMasterKey.Rewrapped> secrets = rewrapped(root, present, newest);
+    RotateMasterKey rotation = new RotateMasterKey(caller, use, secrets);
     var _ =
-        mutations.submit(root, caller, request.getId(), new RotateMasterKey(caller, use, secrets));
+        Audit.change(
+            "RotateMasterKey " + newest.name(),
+            () -> mutations.submit(root, caller, request.getId(), rotation));
     prepared.clear();
-    Audit.record(caller.principal(), "RotateMasterKey " + newest.name(), Origin.address(), "done");
     return MasterKeyReply.newBuilder().setKey(info(access.rows())).setChanged(true).build();
   }
 
