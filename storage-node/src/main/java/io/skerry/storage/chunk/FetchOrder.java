@@ -42,7 +42,16 @@ public record FetchOrder(
   }
 
   /// A fragment, and how to read it where it is.
-  public record Fragment(int number, FetchOrder order) {}
+  public record Fragment(int number, FetchOrder order) {
+    /// The same without its first source, if it has another.
+    public Optional<Fragment> elsewhere() {
+      List<Source> others = order.sources.stream().skip(1).toList();
+      FetchOrder next =
+          new FetchOrder(
+              order.key, order.epoch, order.length, order.checksum, order.replace, others);
+      return others.isEmpty() ? Optional.empty() : Optional.of(new Fragment(number, next));
+    }
+  }
 
   /// A member that may have the chunk, and the right to read it there.
   public record Source(String name, String address, PresentedCapability capability) {}

@@ -47,6 +47,7 @@ final class FragmentMaker {
         FragmentBlocks failed =
             streams.stream().filter(FragmentBlocks::failed).findFirst().orElseThrow(() -> e);
         left.remove(failed.fragment());
+        failed.fragment().elsewhere().ifPresent(left::add);
         reasons.add("fragment " + failed.fragment().number() + ": " + e.getMessage());
       } finally {
         streams.forEach(FragmentBlocks::close);

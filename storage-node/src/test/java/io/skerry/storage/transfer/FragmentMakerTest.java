@@ -52,6 +52,9 @@ final class FragmentMakerTest {
   private final PeerChannels peers;
   private volatile Set<Integer> lost = Set.of();
 
+  /// Of those who are said to have each fragment.
+  private List<String> names = List.of("s2");
+
   FragmentMakerTest() throws Exception {
     TestAuthority authority = new TestAuthority("c1");
     source =
@@ -80,6 +83,12 @@ final class FragmentMakerTest {
     assertThrows(ChunkRefusedException.class, () -> made(0));
   }
 
+  @Test
+  void everyHolderOfAFragmentIsAsked() {
+    names = List.of("s9", "s2");
+    assertEquals(fragments.get(0).stream().map(ByteBuffer::wrap).toList(), made(0));
+  }
+
   private List<ByteBuffer> made(int wanted) {
     List<FetchOrder.Fragment> others =
         IntStream.range(0, CODING.fragments())
@@ -105,7 +114,9 @@ final class FragmentMakerTest {
         CODING.fragmentBytes(BLOCKS, BLOCK_BYTES, number),
         (int) whole.getValue(),
         false,
-        List.of(new FetchOrder.Source("s2", address, MembershipDouble.sign(right))));
+        names.stream()
+            .map(name -> new FetchOrder.Source(name, address, MembershipDouble.sign(right)))
+            .toList());
   }
 
   private static List<List<byte[]>> fragments() {
