@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -86,7 +87,14 @@ public final class RepairFacts {
   /// that writers keep leaving behind always does, full or not (ADR 0128).
   private static boolean caughtUp(StateReader state, PlacementGroup group, Member member) {
     List<Debt> debts = state.scan(Debt.of(member.node(), group.id()), MISSED_MAX + 1);
-    return debts.size() <= MISSED_MAX
+    // Beside no full member, the one that leaves may be the only one that readers get them from.
+    boolean excused =
+        !group.full().isEmpty()
+            && state
+                .get(Node.key(member.node()))
+                .filter(it -> it.up() && !it.space().full())
+                .isPresent();
+    return debts.size() <= (excused ? MISSED_MAX : 0)
         && debts.stream().allMatch(debt -> missed(state, debt, member));
   }
 

@@ -321,6 +321,10 @@ class NodeDutyTest {
     state.delete(Debt.key(filling, group.id(), before.id()));
     assertTrue(facts.finished(group, member));
 
+    assertFalse(facts.finished(group.changed(List.of(member)), member), "no full member has it");
+    state.put(node(filling).withState(true, node(filling).address(), new Node.Space(1, 0)));
+    assertFalse(facts.finished(group, member), "it has no room for it");
+    state.put(node(filling));
     state.put(new Debt(filling, group.id(), missed, true));
     assertFalse(facts.finished(group, member), "it has spoilt one");
     for (int number = 0; number < 300; number++) {
