@@ -10,24 +10,31 @@ import io.grpc.stub.ClientResponseObserver;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
 /// Log entries, or heartbeats, on their way to one peer, in order. Fails as a whole: if one request
 /// gets no answer in time, none behind it can be applied either.
 final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
+  /// What is given up is sent again whole, so a message must get the time that a thin line needs.
+  private static final long SLOWEST_BYTES_PER_MILLI = 64;
+
   private final Endpoint endpoint;
-  private final Map<Long, Pending> pending = new LinkedHashMap<>();
+  private final SequencedMap<Long, Pending> pending = new LinkedHashMap<>();
   private Optional<ClientCallStreamObserver<Envelope>> requests = Optional.empty();
   private long lastSequence;
+
+  /// Since when the oldest request is the oldest: until then it has waited behind others.
+  private long firstSinceNanos;
+
   private boolean failed;
 
   private AppendStream(Endpoint endpoint) {
     this.endpoint = endpoint;
   }
 
-  private record Pending(List<OneAnswer> answers, long deadlineNanos) {}
+  private record Pending(List<OneAnswer> answers, long patienceNanos) {}
 
   static AppendStream open(ManagedChannel channel, Endpoint endpoint) {
     AppendStream stream = new AppendStream(endpoint);
@@ -47,21 +54,29 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       return false;
     }
     long sequence = ++lastSequence;
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(append.timeoutMillis());
-    pending.put(sequence, new Pending(append.answers(), deadline));
+    if (pending.isEmpty()) {
+      firstSinceNanos = System.nanoTime();
+    }
+    long millis =
+        append.timeoutMillis() + append.request().getData().size() / SLOWEST_BYTES_PER_MILLI;
+    pending.put(sequence, new Pending(append.answers(), TimeUnit.MILLISECONDS.toNanos(millis)));
     requests.get().onNext(new Envelope(sequence, append.request()));
     return true;
   }
 
   /// Whether the oldest request has waited longer than it may.
   synchronized boolean overdue(long nowNanos) {
-    return !pending.isEmpty() && pending.values().iterator().next().deadlineNanos() - nowNanos < 0;
+    return !pending.isEmpty()
+        && nowNanos - firstSinceNanos > pending.firstEntry().getValue().patienceNanos();
   }
 
   @Override
   public void onNext(Envelope response) {
     Pending answered;
     synchronized (this) {
+      if (!pending.isEmpty() && pending.firstEntry().getKey() == response.sequence()) {
+        firstSinceNanos = System.nanoTime();
+      }
       answered = pending.remove(response.sequence());
     }
     if (answered != null) {

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class GroupRpcClient implements RpcClient {
   private static final int STREAM_ATTEMPTS = 2;
 
+  /// For a mebibyte of a snapshot. JRaft gives 10 s, and after three misses begins all of it anew.
+  private static final long FILE_BLOCK_MILLIS = 60_000;
+
   private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
   private Supplier<List<String>> others = List::of;
@@ -162,7 +165,8 @@ final class GroupRpcClient implements RpcClient {
         request instanceof TimeoutNowRequest handOver
             ? Invitation.telling(handOver, lease().handingOver(handOver.getTerm()))
             : (Message) request;
-    unary(endpoint, new Outgoing(sent, message), callback, timeoutMillis);
+    long patience = method == RaftMethod.GET_FILE ? FILE_BLOCK_MILLIS : timeoutMillis;
+    unary(endpoint, new Outgoing(sent, message), callback, patience);
   }
 
   private void requireOpen(Endpoint endpoint) throws RemotingException {
