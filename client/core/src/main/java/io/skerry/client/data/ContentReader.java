@@ -2,11 +2,9 @@ package io.skerry.client.data;
 
 import io.grpc.Deadline;
 import io.skerry.client.ContentLocation;
-import io.skerry.client.ContentLocation.Holder;
 import io.skerry.client.FileStatus;
 import io.skerry.client.ReadRange;
 import io.skerry.client.SkerryException;
-import io.skerry.client.data.ExtentPage.PlacedExtent;
 import io.skerry.client.metadata.Pause;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.metadata.StartInode;
@@ -19,11 +17,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /// Reads one version of a file, from any position and from any thread.
 public final class ContentReader {
@@ -36,8 +36,8 @@ public final class ContentReader {
   private final Deque<ExtentPage> pages = new ArrayDeque<>();
   private final ReadStreak streak = new ReadStreak();
 
-  /// What threads wait for, so that closing ends their waiting.
-  private final Set<RangeFetch> awaited = ConcurrentHashMap.newKeySet();
+  /// What threads wait for, so that closing ends their waiting; and whether their stream is closed.
+  private final Map<RangeFetch, BooleanSupplier> awaited = new ConcurrentHashMap<>();
 
   private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean renewalWaits = new AtomicBoolean();
@@ -150,6 +150,9 @@ public final class ContentReader {
 
   void forget(ReadCursor cursor) {
     cursors.remove(cursor);
+    awaited.entrySet().stream()
+        .filter(it -> it.getValue().getAsBoolean())
+        .forEach(it -> it.getKey().cancel());
   }
 
   /// Where the bytes of a stretch are, as far as the file goes.
@@ -159,25 +162,11 @@ public final class ContentReader {
     List<ContentLocation> locations = new ArrayList<>();
     long at = position;
     while (at < end) {
-      ExtentPage page = page(at);
-      Optional<PlacedExtent> extent = page.at(at);
-      long to = extent.isPresent() ? end(extent.get(), at) : page.holeEnd(at);
-      List<Holder> nodes = extent.isPresent() ? holders(extent.get(), at) : List.of();
-      locations.add(new ContentLocation(at, Math.min(to, end) - at, nodes, extent.isEmpty()));
-      at = to;
+      ContentLocation next = page(at).location(at, end);
+      locations.add(next);
+      at += next.length();
     }
     return locations;
-  }
-
-  private static long end(PlacedExtent extent, long at) {
-    return Math.min(extent.offset() + extent.length(), FileRange.fragmentEnd(extent, at));
-  }
-
-  private static List<Holder> holders(PlacedExtent extent, long at) {
-    return new FileRange(at, 1, Optional.of(extent))
-        .request().members().stream()
-            .map(member -> new Holder(member.name(), member.address(), member.site()))
-            .toList();
   }
 
   /// What is at this position, at most the wanted bytes.
@@ -191,14 +180,14 @@ public final class ContentReader {
 
   /// Waits for a range. When every copy failed, asks the metadata service for fresh locations and
   /// grants of the same version until the call's deadline.
-  PlainRange await(RangeFetch first) throws SkerryException {
+  PlainRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
     Pause pause = new Pause();
     RangeFetch fetch = first;
     FileRange range = first.range();
     try {
       while (true) {
-        Optional<PlainRange> plain = waited(fetch);
+        Optional<PlainRange> plain = waited(fetch, streamClosed);
         if (plain.isPresent()) {
           context.calls().requireLocks(path, status.inode());
           return plain.get();
@@ -213,7 +202,7 @@ public final class ContentReader {
         forget(range.position());
         fetch = start(range.position(), range.length());
         if (fetch.range().length() != range.length()) {
-          return joined(fetch, range); // the same bytes lie in other chunks now
+          return joined(fetch, range, streamClosed); // the same bytes lie in other chunks now
         }
       }
     } catch (InterruptedException e) {
@@ -225,12 +214,13 @@ public final class ContentReader {
   }
 
   /// @param first begins the range and is shorter
-  private PlainRange joined(RangeFetch first, FileRange range) throws SkerryException {
+  private PlainRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
+      throws SkerryException {
     byte[] bytes = new byte[range.length()];
     RangeFetch fetch = first;
     int done = 0;
     while (true) {
-      PlainRange part = await(fetch);
+      PlainRange part = await(fetch, streamClosed);
       part.copy(0, bytes, done, part.length());
       done += part.length();
       part.release(context.ranges());
@@ -241,15 +231,17 @@ public final class ContentReader {
     }
   }
 
-  private Optional<PlainRange> waited(RangeFetch fetch)
+  private Optional<PlainRange> waited(RangeFetch fetch, BooleanSupplier streamClosed)
       throws SkerryException, InterruptedException {
-    awaited.add(fetch);
+    awaited.put(fetch, streamClosed);
     try {
-      if (closed) {
+      if (closed || streamClosed.getAsBoolean()) {
         fetch.cancel();
       }
       Optional<PlainRange> plain = fetch.plain();
-      usable();
+      if (closed || streamClosed.getAsBoolean()) {
+        throw closedFile();
+      }
       return plain;
     } catch (UnreadableBlockException e) {
       fetch.cancel();
@@ -391,7 +383,7 @@ public final class ContentReader {
   public void close() {
     closed = true;
     context.open().forget(hold);
-    awaited.forEach(RangeFetch::cancel);
+    awaited.keySet().forEach(RangeFetch::cancel);
     cursors.forEach(ReadCursor::close); // what they have fetched counts against others' memory
   }
 }

@@ -1,6 +1,8 @@
 package io.skerry.client.data;
 
 import com.google.protobuf.ByteString;
+import io.skerry.client.ContentLocation;
+import io.skerry.client.ContentLocation.Holder;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.transport.ElapsedTime;
@@ -177,5 +179,24 @@ record ExtentPage(
   long holeEnd(long position) {
     Long next = extents.higherKey(position);
     return next == null ? to : next;
+  }
+
+  /// Where the bytes from a position on lie, as far as that is one place and before an end.
+  ContentLocation location(long position, long end) {
+    Optional<PlacedExtent> extent = at(position);
+    long to = extent.isPresent() ? placeEnd(extent.get(), position) : holeEnd(position);
+    List<Holder> nodes = extent.isPresent() ? holders(extent.get(), position) : List.of();
+    return new ContentLocation(position, Math.min(to, end) - position, nodes, extent.isEmpty());
+  }
+
+  private static long placeEnd(PlacedExtent extent, long at) {
+    return Math.min(extent.offset() + extent.length(), FileRange.fragmentEnd(extent, at));
+  }
+
+  private static List<Holder> holders(PlacedExtent extent, long at) {
+    return new FileRange(at, 1, Optional.of(extent))
+        .request().members().stream()
+            .map(member -> new Holder(member.name(), member.address(), member.site()))
+            .toList();
   }
 }

@@ -49,7 +49,7 @@ final class RangeQueue implements AutoCloseable {
     Wanted first = underWay.remove();
     ByteBuffer target = first.target();
     first.fetch().into(target.array(), target.arrayOffset());
-    PlainRange plain = reader.await(first.fetch());
+    PlainRange plain = reader.await(first.fetch(), () -> false);
     plain.copy(0, target.array(), target.arrayOffset(), plain.length());
     plain.release(reader.context().ranges());
   }

@@ -121,7 +121,7 @@ public final class ReadCursor extends InputStream {
     }
     boolean came = false;
     try {
-      current = Optional.of(reader.await(next.fetch()));
+      current = Optional.of(reader.await(next.fetch(), () -> closed));
       came = true;
     } finally {
       if (!came) {
