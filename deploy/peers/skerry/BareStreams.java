@@ -13,6 +13,7 @@ import io.netty.handler.ssl.util.SelfSignedCertificate;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.bulk.BulkMethods;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.ReadFrame;
@@ -88,7 +89,7 @@ final class BareStreams {
                   new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
               .overrideAuthority("localhost")
               .sslContext(Sockets.tls(tls.clientContext()))
-              .channelFactory(Sockets::client)
+              .channelFactory(() -> Sockets.client(new Congestion()))
               .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
               .eventLoopGroup(loops)
               .directExecutor()
@@ -116,7 +117,7 @@ final class BareStreams {
         .sslContext(Sockets.tls(tls.serverContext()))
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
-        .channelFactory(() -> Sockets.server(frames -> {}))
+        .channelFactory(() -> Sockets.server(opened -> {}))
         .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
         .directExecutor()
         .addService(

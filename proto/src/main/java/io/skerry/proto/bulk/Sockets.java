@@ -29,6 +29,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ResourceLeakDetector;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Connections of our own event loops: by Linux's interface where its library is there, since
@@ -96,50 +97,66 @@ public final class Sockets {
   }
 
   /// A connection that is not open yet.
-  public static Channel client() {
+  ///
+  /// @param congestion gets what is lost on it, in either direction
+  public static Channel client(Congestion congestion) {
     Channel connection = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
-    gather(connection, frames -> {});
+    gather(connection, congestion, opened -> {});
     return connection;
   }
+
+  /// A connection whose handshake is over.
+  public record Opened(Channel channel, Http2ConnectionHandler frames, Congestion congestion) {}
 
   /// A port that is not bound yet.
   ///
   /// @param opened told of each connection after its handshake, on its thread
-  public static ServerChannel server(Consumer<Http2ConnectionHandler> opened) {
+  public static ServerChannel server(Consumer<Opened> opened) {
     ServerChannel port =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     port.pipeline().addFirst(new Accepting(opened));
     return port;
   }
 
-  private static void gather(Channel connection, Consumer<Http2ConnectionHandler> opened) {
+  private static void gather(Channel connection, Congestion congestion, Consumer<Opened> opened) {
     connection
         .config()
         .setWriteBufferWaterMark(UNWRITTEN)
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2 << 10, FRAME_BYTES / 2));
-    connection.pipeline().addLast(new Gathering(opened));
+    Gathering gathering = new Gathering(congestion, opened);
+    connection
+        .pipeline()
+        .addLast(new CongestionMeter(System::nanoTime, gathering::lost), gathering);
   }
 
   private static final class Accepting extends ChannelInboundHandlerAdapter {
-    private final Consumer<Http2ConnectionHandler> opened;
+    private final Consumer<Opened> opened;
 
-    Accepting(Consumer<Http2ConnectionHandler> opened) {
+    Accepting(Consumer<Opened> opened) {
       this.opened = opened;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-      gather((Channel) accepted, opened);
+      gather((Channel) accepted, new Congestion(), opened);
       context.fireChannelRead(accepted);
     }
   }
 
   /// Waits for gRPC's handler, which comes into the pipeline after the handshake.
   private static final class Gathering extends ChannelInboundHandlerAdapter {
-    private final Consumer<Http2ConnectionHandler> opened;
+    private final Consumer<Opened> opened;
+    private final Congestion congestion;
+    private Optional<CongestionNotes> notes = Optional.empty();
 
-    Gathering(Consumer<Http2ConnectionHandler> opened) {
+    Gathering(Congestion congestion, Consumer<Opened> opened) {
+      this.congestion = congestion;
       this.opened = opened;
+    }
+
+    void lost(long nanos) {
+      congestion.lose(nanos);
+      notes.ifPresent(it -> it.lost(nanos));
     }
 
     @Override
@@ -161,7 +178,9 @@ public final class Sockets {
           context.pipeline().addBefore(own.name(), null, new Wrapping(tls));
         }
         widen(frames, own);
-        opened.accept(frames);
+        notes = Optional.of(new CongestionNotes(frames, own, congestion));
+        frames.decoder().frameListener(notes.get());
+        opened.accept(new Opened(context.channel(), frames, congestion));
       }
       context.fireChannelRead(message);
     }

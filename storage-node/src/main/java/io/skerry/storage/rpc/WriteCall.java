@@ -3,6 +3,7 @@ package io.skerry.storage.rpc;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMessage;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
@@ -36,6 +37,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
   private final ChunkCalls calls;
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
+  private final Congestion congestion = CallerCongestion.OF_CALL.get();
   private final Sender sender;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Target> target = Optional.empty();
@@ -43,6 +45,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
   private boolean ended;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
+  private volatile long lostBefore;
 
   WriteCall(ChunkCalls calls, PeerIdentity caller, Sender sender) {
     this.calls = calls;
@@ -58,6 +61,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
 
   private void requestNext() {
     waitingSince = calls.nanoClock().getAsLong();
+    lostBefore = congestion.lostNanos();
     sender.request();
   }
 
@@ -251,6 +255,11 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     if (waitingSince != NOT_WAITING) {
       place.ifPresent(StreamLimit.Entry::rest);
     }
+  }
+
+  @Override
+  public long congestedNanos() {
+    return congestion.lostNanos() - lostBefore;
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.skerry.proto.security.UnreadableRequests;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.rpc.ArrivalGate;
+import io.skerry.storage.rpc.CallerCongestion;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.RevocationGate;
 import io.skerry.storage.store.StartRefusedException;
@@ -23,6 +24,7 @@ import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// The gRPC port: mutual TLS, the role gate, and limits on what a peer may make the node hold.
 final class ChunkPort implements AutoCloseable {
@@ -39,6 +41,10 @@ final class ChunkPort implements AutoCloseable {
   private static final int ARRIVING_MAX = 8 * CALLS_PER_CONNECTION_MAX;
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
+
+  /// On a thin line a ping waits behind megabytes of blocks.
+  private static final long PING_SECONDS = 90;
+
   private static final long IDLE_MINUTES = 10;
   private static final long STOP_SECONDS = 5;
 
@@ -63,6 +69,8 @@ final class ChunkPort implements AutoCloseable {
     StorageConfig.Address listen = config.listen();
     int window = config.writeWindowMebibytes() << 20;
     WideWindows wide = new WideWindows(window, WIDE_BYTES_MAX, System::nanoTime);
+    Consumer<Sockets.Opened> watch = opened -> wide.watch(opened.frames());
+    CallerCongestion congestion = new CallerCongestion();
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             Math.min(LOOPS_MAX, NettyRuntime.availableProcessors()),
@@ -74,9 +82,10 @@ final class ChunkPort implements AutoCloseable {
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
-              .channelFactory(() -> Sockets.server(wide::watch))
+              .channelFactory(() -> Sockets.server(watch.andThen(congestion::watch)))
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
               .executor(workers)
+              .intercept(congestion)
               .intercept(new ArrivalGate(arrivingMax())) // each is called after the next one
               .intercept(new RevocationGate(membership))
               .intercept(new RoleGate(config.cluster()))
@@ -87,6 +96,7 @@ final class ChunkPort implements AutoCloseable {
               .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
               .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+              .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
               .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
               .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)

@@ -40,7 +40,7 @@ public final class StallWatch {
       if (since == Stream.NOT_WAITING) {
         continue;
       }
-      if (now - since > patienceNanos) {
+      if (now - since - stream.congestedNanos() > patienceNanos) {
         stream.cut();
       } else if (now - since > REST_NANOS) {
         stream.rest();
@@ -55,6 +55,11 @@ public final class StallWatch {
 
     /// Since when it waits for the other end, or {@link #NOT_WAITING}.
     long silentSinceNanos();
+
+    /// How much of that time is the line's fault.
+    default long congestedNanos() {
+      return 0;
+    }
 
     /// Its other end is slow. Called again and again on the watch's thread; must not block or
     /// throw.

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import java.util.Iterator;
@@ -31,7 +32,7 @@ public final class PeerChannels implements AutoCloseable {
 
   private final SslContext context;
   private final EventLoopGroup loop;
-  private final Map<Peer, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param name of the thread
   public PeerChannels(MutualTls tls, String name) throws SSLException {
@@ -44,22 +45,29 @@ public final class PeerChannels implements AutoCloseable {
   /// A channel to host:port whose certificate must carry the name.
   ///
   /// @throws IllegalArgumentException if the address is not host:port
-  public synchronized ManagedChannel channel(String address, String serverName) {
-    ManagedChannel channel =
-        channels.computeIfAbsent(new Peer(address, serverName), peer -> open(peer));
+  public ManagedChannel channel(String address, String serverName) {
+    return link(address, serverName).channel();
+  }
+
+  /// A channel and what its line loses.
+  record Link(ManagedChannel channel, Congestion congestion) {}
+
+  synchronized Link link(String address, String serverName) {
+    Link link = channels.computeIfAbsent(new Peer(address, serverName), this::open);
+    ManagedChannel channel = link.channel();
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff(); // the pause is the caller's; gRPC's own grows to minutes
     }
     if (channels.size() > CHANNELS_MAX) {
-      Iterator<ManagedChannel> oldest = channels.values().iterator();
-      ManagedChannel dropped = oldest.next();
+      Iterator<Link> oldest = channels.values().iterator();
+      ManagedChannel dropped = oldest.next().channel();
       oldest.remove();
       dropped.shutdown();
     }
-    return channel;
+    return link;
   }
 
-  private ManagedChannel open(Peer peer) {
+  private Link open(Peer peer) {
     int colon = peer.address.lastIndexOf(':');
     if (colon <= 0) {
       throw new IllegalArgumentException("not host:port: " + peer.address);
@@ -69,22 +77,25 @@ public final class PeerChannels implements AutoCloseable {
     if (port < 1 || port > PORT_MAX) {
       throw new IllegalArgumentException("no port: " + port); // gRPC would find out too late
     }
-    return NettyChannelBuilder.forAddress(host, port)
-        .eventLoopGroup(loop)
-        .channelFactory(Sockets::client)
-        .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
-        .sslContext(context)
-        .overrideAuthority(peer.serverName)
-        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-        .flowControlWindow(WINDOW_BYTES)
-        .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .build();
+    Congestion congestion = new Congestion();
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(host, port)
+            .eventLoopGroup(loop)
+            .channelFactory(() -> Sockets.client(congestion))
+            .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
+            .sslContext(context)
+            .overrideAuthority(peer.serverName)
+            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .flowControlWindow(WINDOW_BYTES)
+            .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .build();
+    return new Link(channel, congestion);
   }
 
   @Override
   public synchronized void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.values().forEach(link -> link.channel().shutdownNow());
     channels.clear();
     loop.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS)
         .awaitUninterruptibly(STOP_SECONDS * 1_000);

@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 /// A whole chunk on its way from a source. One that is silent is cut.
 final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoCloseable {
   private static final long DEADLINE_SECONDS = 30;
-  private static final long SLOWEST_BYTES_PER_SECOND = 256 * 1024;
+
+  /// All fetches of a site share its line, and what is given up begins anew.
+  private static final long SLOWEST_BYTES_PER_SECOND = 8 * 1024;
 
   private final Context.CancellableContext context;
   private final WatchedFrames frames;
@@ -38,19 +40,22 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   /// Asks the source; a connection that cannot be had shows with the first frame.
   static SourceFrames open(
       FetchOrder order, FetchOrder.Source source, PeerChannels channels, StallWatch stalls) {
+    PeerChannels.Link link =
+        channels.link(source.address(), ServerNames.ofNode(Role.STORAGE, source.name()));
     Context.CancellableContext context = Context.current().withCancellation();
     Context outer = context.attach();
     try {
       Iterator<BulkMessage<ReadFrame>> call =
           ClientCalls.blockingServerStreamingCall(
-              channels.channel(source.address(), ServerNames.ofNode(Role.STORAGE, source.name())),
+              link.channel(),
               BulkMethods.read(),
               CallOptions.DEFAULT.withDeadlineAfter(
                   DEADLINE_SECONDS + order.length() / SLOWEST_BYTES_PER_SECOND, TimeUnit.SECONDS),
               ReadRequest.newBuilder()
                   .setCapability(ChunkMessages.proof(source.capability()))
                   .build());
-      return new SourceFrames(context, new WatchedFrames(call, context, System::nanoTime), stalls);
+      return new SourceFrames(
+          context, new WatchedFrames(call, context, link.congestion(), System::nanoTime), stalls);
     } finally {
       context.detach(outer);
     }

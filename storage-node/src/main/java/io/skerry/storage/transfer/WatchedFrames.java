@@ -2,6 +2,7 @@ package io.skerry.storage.transfer;
 
 import io.grpc.Context;
 import io.skerry.proto.bulk.BulkMessage;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.storage.traffic.StallWatch;
 import java.util.Iterator;
@@ -13,13 +14,17 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StallWatc
   private final Iterator<BulkMessage<ReadFrame>> frames;
   private final Context.CancellableContext call;
   private final LongSupplier nanoClock;
+  private final Congestion congestion;
   private volatile long waitingSince = NOT_WAITING;
+  private volatile long lostBefore;
   private volatile boolean cut;
 
   WatchedFrames(
       Iterator<BulkMessage<ReadFrame>> frames,
       Context.CancellableContext call,
+      Congestion congestion,
       LongSupplier nanoClock) {
+    this.congestion = congestion;
     this.frames = frames;
     this.call = call;
     this.nanoClock = nanoClock;
@@ -28,6 +33,7 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StallWatc
   @Override
   public boolean hasNext() {
     waitingSince = nanoClock.getAsLong();
+    lostBefore = congestion.lostNanos();
     try {
       return frames.hasNext();
     } finally {
@@ -43,6 +49,11 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StallWatc
   @Override
   public long silentSinceNanos() {
     return waitingSince;
+  }
+
+  @Override
+  public long congestedNanos() {
+    return congestion.lostNanos() - lostBefore;
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 /// A TCP proxy on loopback that stands between a caller and one server and disturbs what passes.
 public final class FaultProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PACKET_BYTES = 1_448;
 
   private final ServerSocket listener;
   private final InetSocketAddress target;
@@ -23,6 +24,7 @@ public final class FaultProxy implements AutoCloseable {
   private volatile boolean repliesHeld;
   private volatile boolean cut;
   private volatile long delayNanos;
+  private volatile int runBytes = BUFFER_BYTES;
   private volatile long replyBytesMax = Long.MAX_VALUE;
   private final AtomicLong replyBytes = new AtomicLong();
 
@@ -80,6 +82,12 @@ public final class FaultProxy implements AutoCloseable {
     delayNanos = millis * 1_000_000;
   }
 
+  /// Each connection carries no more than this in each direction.
+  public void throttle(int bytesPerSecond) {
+    runBytes = PACKET_BYTES;
+    delayNanos = 1_000_000_000L * PACKET_BYTES / bytesPerSecond;
+  }
+
   /// Everything passes again. Connections whose replies were dropped are closed: their streams are
   /// torn.
   public void heal() {
@@ -90,6 +98,7 @@ public final class FaultProxy implements AutoCloseable {
     replyBytesMax = Long.MAX_VALUE;
     cut = false;
     delayNanos = 0;
+    runBytes = BUFFER_BYTES;
   }
 
   @Override
@@ -142,7 +151,7 @@ public final class FaultProxy implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       long passed = 0;
-      for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
+      for (int n = in.read(buffer, 0, runBytes); n >= 0; n = in.read(buffer, 0, runBytes)) {
         if (delayNanos > 0) {
           LockSupport.parkNanos(delayNanos);
         }

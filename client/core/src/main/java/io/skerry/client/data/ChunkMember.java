@@ -1,6 +1,7 @@
 package io.skerry.client.data;
 
 import io.skerry.proto.rpc.CapabilityProof;
+import io.skerry.proto.rpc.RelayTarget;
 
 /// One storage node of a chunk's placement group, with the capability that it will accept.
 record ChunkMember(
@@ -10,4 +11,14 @@ record ChunkMember(
     String site,
     String rack,
     boolean up,
-    CapabilityProof proof) {}
+    CapabilityProof proof) {
+  /// For a member that passes a chunk on to this one.
+  RelayTarget asTarget() {
+    return RelayTarget.newBuilder()
+        .setCapability(proof)
+        .setNode(node)
+        .setName(name)
+        .setAddress(address)
+        .build();
+  }
+}

@@ -6,9 +6,9 @@ import io.grpc.stub.ClientCalls;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.bulk.BulkMethods;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
-import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.UncommittedCopies;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
@@ -85,21 +85,12 @@ final class ChunkUpload {
       ClientCalls.asyncClientStreamingCall(
           nodes.call(first.member(), BulkMethods.write(), options), first);
     } else {
-      onward.forEach(stream -> header.addOnward(target(stream.member())));
+      onward.forEach(stream -> header.addOnward(stream.member().asTarget()));
       ClientCalls.asyncBidiStreamingCall(
           nodes.call(first.member(), BulkMethods.relay(), options),
           new RelayedAnswers(first, onward));
     }
     first.offer(BulkMessage.of(WriteFrame.newBuilder().setHeader(header).build()));
-  }
-
-  private static RelayTarget target(ChunkMember member) {
-    return RelayTarget.newBuilder()
-        .setCapability(member.proof())
-        .setNode(member.node())
-        .setName(member.name())
-        .setAddress(member.address())
-        .build();
   }
 
   /// Sends a chunk that fits into one message.
@@ -147,6 +138,10 @@ final class ChunkUpload {
 
   Object monitor() {
     return monitor;
+  }
+
+  Congestion congestion(ChunkMember member) {
+    return nodes.congestion(member);
   }
 
   PlacedChunk placed() {
@@ -218,9 +213,13 @@ final class ChunkUpload {
   /// Gives up members that did not move for too long; tells how long the others still have, 0 if
   /// none is left.
   private long dropStalled(List<MemberStream<? extends MessageLite>> waitedFor) {
+    // A thin line is waited for unless enough others, on better ones, are ahead.
+    long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.unhindered()).count();
+    boolean needed = terms.allReceipts() || ahead < terms.minCopies();
     long soonest = Long.MAX_VALUE;
     for (MemberStream<? extends MessageLite> member : waitedFor) {
-      long left = allowedNanos(member) - member.idleNanos();
+      long left =
+          allowedNanos(member) - member.idleNanos() + (needed ? member.congestedNanos() : 0);
       if (left <= 0) {
         member.fail("made no progress", true);
       } else {

@@ -6,6 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.proto.bulk.BulkMessage;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.ArrayDeque;
@@ -25,6 +26,7 @@ final class MemberStream<M extends MessageLite>
 
   private final ChunkMember member;
   private final ChunkUpload upload;
+  private final Congestion congestion;
 
   /// Who passes the chunk on to this member, if it does not get it from here.
   private final Optional<MemberStream<M>> relay;
@@ -39,6 +41,7 @@ final class MemberStream<M extends MessageLite>
   private boolean completed;
   private long queuedBytes;
   private long progressAt = System.nanoTime();
+  private long lostBefore;
 
   MemberStream(ChunkMember member, ChunkUpload upload) {
     this(member, upload, Optional.empty());
@@ -48,6 +51,8 @@ final class MemberStream<M extends MessageLite>
     this.member = member;
     this.upload = upload;
     this.relay = relay;
+    this.congestion = upload.congestion(member);
+    this.lostBefore = congestion.lostNanos();
   }
 
   /// Another member that gets the chunk from this one.
@@ -60,7 +65,7 @@ final class MemberStream<M extends MessageLite>
     synchronized (upload.monitor()) {
       ended = true;
       completed = true;
-      progressAt = System.nanoTime();
+      expectProgress();
     }
     ClientCalls.asyncUnaryCall(call, message, this);
   }
@@ -95,6 +100,11 @@ final class MemberStream<M extends MessageLite>
     return failure.isEmpty() && relay.map(MemberStream::drained).orElse(queue.isEmpty());
   }
 
+  /// The same, and its line is not congested.
+  boolean unhindered() {
+    return drained() && !relay.orElse(this).congestion.lasts();
+  }
+
   /// Whether everything is with the connection and only the receipt is missing.
   boolean awaitsReceipt() {
     return relay.map(MemberStream::awaitsReceipt).orElse(ended && queue.isEmpty());
@@ -102,6 +112,13 @@ final class MemberStream<M extends MessageLite>
 
   long idleNanos() {
     return relay.map(MemberStream::idleNanos).orElseGet(() -> System.nanoTime() - progressAt);
+  }
+
+  /// How much of that is the line's fault.
+  long congestedNanos() {
+    return relay
+        .map(MemberStream::congestedNanos)
+        .orElseGet(() -> congestion.lostNanos() - lostBefore);
   }
 
   void passesNothingOn() {
@@ -121,6 +138,7 @@ final class MemberStream<M extends MessageLite>
   /// Starts the clock of a wait: only a wait can find that nothing moves.
   void expectProgress() {
     progressAt = System.nanoTime();
+    lostBefore = congestion.lostNanos();
   }
 
   @Override
@@ -190,7 +208,7 @@ final class MemberStream<M extends MessageLite>
       boolean crowded = crowded();
       BulkMessage<M> frame = queue.remove();
       queuedBytes -= frame.payloadBytes();
-      progressAt = System.nanoTime();
+      expectProgress();
       if (crowded && !crowded()) {
         upload.monitor().notifyAll();
       }

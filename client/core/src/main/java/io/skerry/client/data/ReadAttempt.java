@@ -9,6 +9,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.bulk.BulkMethods;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.ErrorTrailer;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// the reader of the range waits.
 final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessage<ReadFrame>> {
   /// Nobody may have waited for a range that was fetched ahead; it does not stay for ever.
-  private static final long CALL_SECONDS = 120;
+  private static final long CALL_SECONDS = 600;
 
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long STALL_OF_SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,6 +37,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private final StorageNodes nodes;
   private final BlockRequest request;
   private final Object lock;
+  private final Congestion congestion;
   private final long startedAt = System.nanoTime();
   private final List<BlockRun> frames = new ArrayList<>();
   private Optional<ClientCallStreamObserver<ReadRequest>> stream = Optional.empty();
@@ -45,6 +47,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private boolean complete;
   private long bytes;
   private long progressAt = System.nanoTime();
+  private long lostBefore;
 
   /// @param lock notified when the attempt has ended, in one way or the other
   ReadAttempt(ChunkMember member, StorageNodes nodes, BlockRequest request, Object lock) {
@@ -52,6 +55,8 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
     this.nodes = nodes;
     this.request = request;
     this.lock = lock;
+    this.congestion = nodes.congestion(member);
+    this.lostBefore = congestion.lostNanos();
   }
 
   ChunkMember member() {
@@ -60,6 +65,17 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
 
   BlockRequest request() {
     return request;
+  }
+
+  boolean congested() {
+    return congestion.lasts();
+  }
+
+  /// That have come so far.
+  long bytes() {
+    synchronized (lock) {
+      return bytes;
+    }
   }
 
   ReadRequest message() {
@@ -111,6 +127,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
         nodes.answered(member, System.nanoTime() - startedAt);
       }
       progressAt = System.nanoTime();
+      lostBefore = congestion.lostNanos();
       int size = frame.payloadBytes();
       bytes += size;
       if (bytes > request.sealedBytes()
@@ -182,7 +199,8 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   long giveUpAfter(long since, boolean better) {
     synchronized (lock) {
       long patience = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
-      long left = patience - silence(since, patience);
+      long unexcused = System.nanoTime() - progressAt - (congestion.lostNanos() - lostBefore);
+      long left = patience - Math.min(unexcused, silence(since, patience));
       if (left <= 0) {
         fail("sent nothing for " + TimeUnit.NANOSECONDS.toSeconds(patience) + " s", true);
       }

@@ -1,7 +1,10 @@
 package io.skerry.client.data;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +18,7 @@ final class ReadRace {
 
   private final BlockRequest request;
   private final StorageNodes nodes;
-  private final Iterator<ChunkMember> order;
+  private final Deque<ChunkMember> order;
 
   /// Guards the attempts, too.
   private final Object lock;
@@ -29,12 +32,15 @@ final class ReadRace {
   /// Once only: on a thin line that is full, rivals are as silent as the first.
   private boolean overdrawn;
 
+  /// Once only, too: the one that is ahead may hang.
+  private boolean dropped;
+
   private ReadRace(BlockRequest request, StorageNodes nodes, Optional<ReadRace> rival) {
     this.rival = rival;
     this.lock = rival.map(other -> other.lock).orElseGet(Object::new);
     this.request = request;
     this.nodes = nodes;
-    this.order = nodes.readOrder(request.members()).iterator();
+    this.order = new ArrayDeque<>(nodes.readOrder(request.members()));
   }
 
   /// Asks the best member; nothing waits here.
@@ -48,9 +54,9 @@ final class ReadRace {
   }
 
   private ReadRace started() {
-    if (order.hasNext()) {
+    if (!order.isEmpty()) {
       nodes.hedges().earn();
-      ask(order.next());
+      ask(order.remove());
     }
     return this;
   }
@@ -93,18 +99,19 @@ final class ReadRace {
           running.remove(ended.get());
           return ended;
         }
-        if (running.isEmpty() && !order.hasNext()) {
+        if (running.isEmpty() && order.isEmpty()) {
           return Optional.empty();
         }
-        if (alone && !order.hasNext() && !anyWell()) {
+        if (alone && order.isEmpty() && !anyWell()) {
           return Optional.empty();
         }
-        boolean slow = !running.isEmpty() && (alone || order.hasNext()) && tooQuiet(since);
-        if (slow && !order.hasNext()) {
+        dropNeedless();
+        boolean slow = !running.isEmpty() && (alone || !order.isEmpty()) && tooQuiet(since);
+        if (slow && order.isEmpty()) {
           return Optional.empty();
         }
         if (running.isEmpty() || slow) {
-          ask(order.next());
+          ask(order.remove());
         } else {
           await(since, alone);
         }
@@ -113,12 +120,35 @@ final class ReadRace {
     }
   }
 
+  /// Rivals that were asked before the line showed itself full only take from the one that is
+  /// ahead.
+  private void dropNeedless() {
+    if (running.size() < 2 || !running.stream().allMatch(ReadAttempt::congested)) {
+      return;
+    }
+    ReadAttempt ahead = Collections.max(running, Comparator.comparingLong(ReadAttempt::bytes));
+    if (ahead.bytes() > 0 && !dropped) {
+      dropped = true;
+      running.remove(ahead);
+      for (ReadAttempt other : running) {
+        other.cancel();
+        order.add(other.member());
+      }
+      running.clear();
+      running.add(ahead);
+    }
+  }
+
   private boolean anyWell() {
     return request.members().stream().anyMatch(nodes::seemsWell);
   }
 
   private boolean tooQuiet(long since) {
-    if (!overdrawn && running.get(running.size() - 1).hangs(since)) {
+    ReadAttempt last = running.get(running.size() - 1);
+    if (last.congested() && nodes.congestedBeside(last.member())) {
+      return false; // the line is this client's own: a rival would only take from it
+    }
+    if (!overdrawn && last.hangs(since)) {
       overdrawn = true;
       nodes.hedges().overdraw();
       return true;
@@ -135,7 +165,7 @@ final class ReadRace {
     boolean better = alone || anyWell();
     long left =
         running.stream().mapToLong(each -> each.giveUpAfter(since, better)).min().orElseThrow();
-    if (alone || order.hasNext()) {
+    if (alone || !order.isEmpty()) {
       long quiet = quietFor(since);
       left = Math.min(left, quiet > 0 ? quiet : HEDGE_AGAIN_NANOS);
     }

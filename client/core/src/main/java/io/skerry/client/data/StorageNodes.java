@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.skerry.client.TransferStatistics;
 import io.skerry.client.TransferStatistics.NodeTransfer;
 import io.skerry.client.transport.Channels;
+import io.skerry.proto.bulk.Congestion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,6 +53,16 @@ public final class StorageNodes {
       // A node says itself where it is; the other members must still be asked.
       return new RefusedCall<>("its address is of no use: " + e.getMessage());
     }
+  }
+
+  Congestion congestion(ChunkMember member) {
+    return record(member).congestion;
+  }
+
+  /// Whether the line to another node is congested.
+  boolean congestedBeside(ChunkMember member) {
+    return records.entrySet().stream()
+        .anyMatch(it -> it.getKey() != member.node() && it.getValue().congestion.lasts());
   }
 
   ReadLines lines(ChunkMember member) {
@@ -181,7 +192,8 @@ public final class StorageNodes {
   }
 
   private NodeRecord record(ChunkMember member) {
-    return records.computeIfAbsent(member.node(), any -> new NodeRecord(member));
+    return records.computeIfAbsent(
+        member.node(), any -> new NodeRecord(member, channels.congestion(member.name())));
   }
 
   /// Sorts members for reading; latency counts in powers of two, so that equals share the load.
@@ -199,6 +211,7 @@ public final class StorageNodes {
   private static final class NodeRecord {
     private final String name;
     private final String site;
+    private final Congestion congestion;
     private final AtomicLong suspectUntil = new AtomicLong(System.nanoTime());
     private final AnswerTimes times = new AnswerTimes(System::nanoTime);
     private final ReadLines lines = new ReadLines();
@@ -206,7 +219,8 @@ public final class StorageNodes {
     private final AtomicLong read = new AtomicLong();
     private final AtomicLong written = new AtomicLong();
 
-    NodeRecord(ChunkMember member) {
+    NodeRecord(ChunkMember member, Congestion congestion) {
+      this.congestion = congestion;
       this.name = member.name();
       this.site = member.site();
     }

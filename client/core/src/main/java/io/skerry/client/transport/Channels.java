@@ -1,7 +1,13 @@
 package io.skerry.client.transport;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -11,6 +17,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.NetUtil;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
@@ -22,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -59,6 +67,7 @@ public final class Channels implements AutoCloseable {
 
   private MutualTls tls;
   private final Map<Target, Connected> open = new HashMap<>();
+  private final Map<String, Congestion> congestions = new ConcurrentHashMap<>();
 
   /// Of the certificate before; closed with the next one.
   private List<Connected> old = List.of();
@@ -80,6 +89,15 @@ public final class Channels implements AutoCloseable {
   public ManagedChannel storage(String address, String node) {
     String name = ServerNames.ofNode(Role.STORAGE, node);
     return connected(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
+  }
+
+  /// Of all connections that there have been to a storage node.
+  public Congestion congestion(String node) {
+    return congestionTo(ServerNames.ofNode(Role.STORAGE, node));
+  }
+
+  private Congestion congestionTo(String serverName) {
+    return congestions.computeIfAbsent(serverName, any -> new Congestion());
   }
 
   /// What channels are opened with.
@@ -116,10 +134,11 @@ public final class Channels implements AutoCloseable {
 
   private Connected connect(Target target) {
     EventLoop loop = loops.next();
+    Congestion congestion = congestionTo(target.serverName());
     ManagedChannel channel =
         builder(target.address())
             .flowControlWindow(target.windowBytes())
-            .channelFactory(Sockets::client)
+            .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
             .eventLoopGroup(loop)
             .sslContext(tlsContext())
@@ -151,6 +170,7 @@ public final class Channels implements AutoCloseable {
       throw new IllegalArgumentException("no port: " + address);
     }
     return toward(host, port)
+        .intercept(new Detached())
         .directExecutor()
         .disableRetry()
         .flowControlWindow(FLOW_WINDOW_BYTES)
@@ -197,6 +217,21 @@ public final class Channels implements AutoCloseable {
     loops
         .shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_MILLIS);
+  }
+
+  /// An application may call from a gRPC handler of its own. What begins there serves others, too,
+  /// and must not end with that handler's call.
+  private static final class Detached implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      Context callers = Context.ROOT.attach();
+      try {
+        return next.newCall(method, options);
+      } finally {
+        Context.ROOT.detach(callers);
+      }
+    }
   }
 
   private record Connected(ManagedChannel channel, MetadataCaller caller) {}

@@ -1,0 +1,61 @@
+package io.skerry.testkit.fault;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+
+import io.skerry.client.NamespaceSpec;
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.promise.Contents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node is waited for while its line is at work, though one frame takes longer than a node may be
+/// silent. Many calls on a better line come to the same: `deploy/checks/thin-line`.
+class ThinLineTest {
+  @Test
+  void aFrameMayTakeLongerThanASilence(@TempDir Path directory) throws Exception {
+    byte[] content = new byte[250_000];
+    new Random(1).nextBytes(content);
+    try (LocalCluster cluster =
+            LocalCluster.start(new ClusterSpec(1, 0, 1, "192m"), directory.resolve("cluster"));
+        Skerry admin = cluster.connect("admin");
+        FaultProxy line = before(cluster, cluster.addStorageNode().name())) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  admin.cluster().describe().nodes().stream()
+                      .anyMatch(node -> node.address().equals(line.address())));
+      admin.cluster().createNamespace(NamespaceSpec.of("thin").withOwner("alice").withCopies(1, 1));
+      try (Skerry alice = cluster.connect("alice")) {
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .ignoreExceptions()
+            .untilAsserted(() -> Contents.writeToAll(alice.files(), "/thin/first", content));
+        line.throttle(content.length / 13);
+        Contents.writeToAll(alice.files(), "/thin/second", content);
+        line.throttle(content.length / 7);
+        assertArrayEquals(content, Contents.read(alice.files(), "/thin/second"));
+      }
+    }
+  }
+
+  private static FaultProxy before(LocalCluster cluster, String node) throws IOException {
+    Path config = cluster.server(node).directory().resolve("conf/storage.yaml");
+    String text = Files.readString(config);
+    FaultProxy line = FaultProxy.before(text.replaceAll("(?ms).*^listen: (\\S+).*", "$1"));
+    cluster.awaitStorageNodesUp(1);
+    cluster.stop(node);
+    Files.writeString(
+        config, text.replaceFirst("(?m)^advertise: .*", "advertise: " + line.address()));
+    cluster.restart(node);
+    return line;
+  }
+}
