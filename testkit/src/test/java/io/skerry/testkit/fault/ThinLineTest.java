@@ -38,7 +38,7 @@ class ThinLineTest {
         await()
             .atMost(Duration.ofMinutes(1))
             .ignoreExceptions()
-            .untilAsserted(() -> Contents.writeToAll(alice.files(), "/thin/first", content));
+            .untilAsserted(() -> Contents.overwrite(alice.files(), "/thin/first", content));
         line.throttle(content.length / 13);
         Contents.writeToAll(alice.files(), "/thin/second", content);
         line.throttle(content.length / 7);
