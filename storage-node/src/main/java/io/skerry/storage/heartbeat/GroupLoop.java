@@ -24,6 +24,7 @@ final class GroupLoop implements AutoCloseable {
   private static final long BEAT_MILLIS = 1_000;
   private static final long BEAT_MILLIS_MIN = 100;
   private static final long BEAT_MILLIS_MAX = 5_000;
+  private static final int BEATS_OF_WORK = 8;
   private static final int REASON_CHARS_MAX = 500;
 
   /// Damaged copies that one heartbeat names; more are refused.
@@ -39,6 +40,7 @@ final class GroupLoop implements AutoCloseable {
   private long newestIndex;
   private long newestIncarnation;
   private boolean reached = true;
+  private long busyMillis = BEAT_MILLIS_MIN;
 
   GroupLoop(
       int group, LeaderCalls leader, MembershipView membership, TaskDesk desk, DigestDesk digests) {
@@ -83,13 +85,24 @@ final class GroupLoop implements AutoCloseable {
     GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request));
     results.reported(carried);
     desk.damaged().told(damaged);
+    busyMillis = busyMillis(busyMillis, desk.queued(), carried.size());
     digests.ask(reply.getQuestionsList());
     if (current(member, reply)) {
       reply.getDeleteList().forEach(this::delete);
       reply.getFetchList().forEach(this::fetch);
     }
     long asked = reply.getNextMillis() == 0 ? BEAT_MILLIS : reply.getNextMillis();
-    return Math.clamp(asked, BEAT_MILLIS_MIN, BEAT_MILLIS_MAX);
+    return Math.clamp(
+        asked, reply.getFetchCount() > 0 ? busyMillis : BEAT_MILLIS_MIN, BEAT_MILLIS_MAX);
+  }
+
+  /// The shortest pause. It grows while the work at hand lasts for many: orders that are repeated
+  /// take the line from the fetches.
+  ///
+  /// @param done in the last pause
+  static long busyMillis(long lastMillis, int queued, int done) {
+    boolean plenty = queued > BEATS_OF_WORK * (done + 1);
+    return Math.clamp(plenty ? lastMillis * 2 : lastMillis / 2, BEAT_MILLIS_MIN, BEAT_MILLIS);
   }
 
   private GroupHeartbeatRequest request(
