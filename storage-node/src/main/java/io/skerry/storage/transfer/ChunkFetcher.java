@@ -73,7 +73,8 @@ public final class ChunkFetcher {
       return new Fetched(good.get(), 0);
     }
     List<String> reasons = new ArrayList<>();
-    for (FetchOrder.Source source : order.sources()) {
+    for (FetchOrder.Source source :
+        channels.silent().last(order.sources(), FetchOrder.Source::name)) {
       try {
         if (order.replace() && occupied(order)) {
           makeRoom(order, source);

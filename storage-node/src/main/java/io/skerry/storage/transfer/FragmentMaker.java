@@ -33,7 +33,8 @@ final class FragmentMaker {
   /// @throws ChunkRefusedException if there are not
   Made make(FetchOrder order, FetchOrder.Rebuild from) {
     int needed = from.coding().data();
-    List<FetchOrder.Fragment> left = new ArrayList<>(from.fragments());
+    List<FetchOrder.Fragment> left =
+        channels.silent().last(from.fragments(), it -> it.order().sources().getFirst().name());
     List<String> reasons = new ArrayList<>();
     while (left.size() >= needed) {
       List<FragmentBlocks> streams =

@@ -10,6 +10,9 @@ import io.netty.handler.ssl.SslContext;
 import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
+import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.HeartbeatChannels;
+import io.skerry.proto.types.Role;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,6 +33,7 @@ public final class PeerChannels implements AutoCloseable {
   private static final long STOP_SECONDS = 2;
   private static final int PORT_MAX = 65_535;
 
+  private final SilentSources silent = new SilentSources(System::nanoTime);
   private final SslContext context;
   private final EventLoopGroup loop;
   private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
@@ -47,6 +51,10 @@ public final class PeerChannels implements AutoCloseable {
   /// @throws IllegalArgumentException if the address is not host:port
   public ManagedChannel channel(String address, String serverName) {
     return link(address, serverName).channel();
+  }
+
+  SilentSources silent() {
+    return silent;
   }
 
   /// A channel and what its line loses.
@@ -78,7 +86,7 @@ public final class PeerChannels implements AutoCloseable {
       throw new IllegalArgumentException("no port: " + port); // gRPC would find out too late
     }
     Congestion congestion = new Congestion();
-    ManagedChannel channel =
+    NettyChannelBuilder channel =
         NettyChannelBuilder.forAddress(host, port)
             .eventLoopGroup(loop)
             .channelFactory(() -> Sockets.client(congestion))
@@ -88,9 +96,10 @@ public final class PeerChannels implements AutoCloseable {
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(WINDOW_BYTES)
             .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-            .build();
-    return new Link(channel, congestion);
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    boolean heartbeats = peer.serverName.equals(ServerNames.ofRole(Role.METADATA));
+    return new Link(
+        (heartbeats ? HeartbeatChannels.watched(channel) : channel).build(), congestion);
   }
 
   @Override

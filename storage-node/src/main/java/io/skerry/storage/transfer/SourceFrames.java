@@ -28,12 +28,20 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   private final Context.CancellableContext context;
   private final WatchedFrames frames;
   private final StallWatch stalls;
+  private final SilentSources silent;
+  private final String source;
 
   private SourceFrames(
-      Context.CancellableContext context, WatchedFrames frames, StallWatch stalls) {
+      Context.CancellableContext context,
+      WatchedFrames frames,
+      StallWatch stalls,
+      SilentSources silent,
+      String source) {
     this.context = context;
     this.frames = frames;
     this.stalls = stalls;
+    this.silent = silent;
+    this.source = source;
     stalls.add(frames);
   }
 
@@ -55,7 +63,11 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
                   .setCapability(ChunkMessages.proof(source.capability()))
                   .build());
       return new SourceFrames(
-          context, new WatchedFrames(call, context, link.congestion(), System::nanoTime), stalls);
+          context,
+          new WatchedFrames(call, context, link.congestion(), System::nanoTime),
+          stalls,
+          channels.silent(),
+          source.name());
     } finally {
       context.detach(outer);
     }
@@ -64,11 +76,17 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   @Override
   public boolean hasNext() {
     try {
-      return frames.hasNext();
+      boolean more = frames.hasNext();
+      if (!more) {
+        silent.answered(source);
+      }
+      return more;
     } catch (StatusRuntimeException e) {
-      throw frames.wasCut()
-          ? new ChunkRefusedException(ErrorCode.UNAVAILABLE, "it has stalled", e)
-          : e;
+      if (!frames.wasCut()) {
+        throw e;
+      }
+      silent.silent(source);
+      throw new ChunkRefusedException(ErrorCode.UNAVAILABLE, "it has stalled", e);
     }
   }
 

@@ -60,6 +60,11 @@ final class ChunkFetcherTest {
                       () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)))
                   .getMessage());
       assertTrue(why.contains("s2: it has stalled") && why.contains("s3: not host:port"), why);
+
+      String next =
+          String.valueOf(
+              assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)).getMessage());
+      assertTrue(next.contains("[s3: "), "the silent one is asked last: " + next);
     }
   }
 

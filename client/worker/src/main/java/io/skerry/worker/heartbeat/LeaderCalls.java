@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.HeartbeatChannels;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -66,7 +67,7 @@ final class LeaderCalls implements AutoCloseable {
         channels.computeIfAbsent(
             address,
             target ->
-                NettyChannelBuilder.forTarget(target)
+                HeartbeatChannels.watched(NettyChannelBuilder.forTarget(target))
                     .sslContext(tls)
                     .overrideAuthority(ServerNames.ofRole(Role.METADATA))
                     .directExecutor()
