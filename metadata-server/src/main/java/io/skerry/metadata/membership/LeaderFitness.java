@@ -3,17 +3,19 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Takes leadership away from a server that leaves, whose disk is full or whose clock is off, as
-/// long as there is a better one, and from one that does not stand at the home site of the group.
-/// What is not known of a server is not held against it.
+/// Takes leadership away from a server that leaves, whose disk is full, whose clock is off or whose
+/// line to another one is broken, as long as there is a better one, and from one that does not
+/// stand at the home site of the group.
 public final class LeaderFitness {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFitness.class);
 
@@ -40,7 +42,21 @@ public final class LeaderFitness {
   }
 
   /// Addresses of the servers that should not lead, as the leader of group 0 knows them.
-  public static Set<String> unfit(List<NodeLedger.Voter> voters) {
+  public static Set<String> unfit(NodeLedger ledger) {
+    List<NodeLedger.Voter> servers = ledger.voters();
+    Set<String> unfit = new HashSet<>(unfit(servers));
+    List<String> fit =
+        servers.stream()
+            .filter(server -> server.peer().votes() && !unfit.contains(server.address()))
+            .map(NodeLedger.Voter::address)
+            .toList();
+    List<String> all = servers.stream().map(NodeLedger.Voter::address).toList();
+    unfit.addAll(ledger.lines().badlyConnected(all, fit));
+    return unfit;
+  }
+
+  /// The same whatever their lines are.
+  static Set<String> unfit(List<NodeLedger.Voter> voters) {
     long right = rightMillis(voters);
     return Set.copyOf(
         voters.stream()
@@ -90,10 +106,29 @@ public final class LeaderFitness {
             .addKeyValue("to", better.get())
             .log(
                 wrong
-                    ? "leadership handed over: this server leaves, its disk is full or damaged, or"
-                        + " its clock is off"
+                    ? "leadership handed over: this server leaves, its disk is full or damaged,"
+                        + " its clock is off, or a line of its is broken"
                     : "leadership handed over: the group is at home elsewhere");
         var _ = replica.succession().handOver(better.get());
+      }
+    }
+  }
+
+  /// Hands over what this server leads when nobody can tell it who is better off: by chance, so
+  /// that two do not take turns for ever.
+  void giveUp(List<GroupReplica> replicas, String why) {
+    long now = System.nanoTime();
+    for (GroupReplica replica : replicas) {
+      List<String> others = replica.reachable().stream().filter(it -> !it.equals(self)).toList();
+      HandedOver before = last.get(replica.group());
+      if (!others.isEmpty() && (before == null || now - before.nanos() >= PAUSE.toNanos())) {
+        last.put(replica.group(), new HandedOver(now, 1));
+        String next = others.get(ThreadLocalRandom.current().nextInt(others.size()));
+        LOG.atWarn()
+            .addKeyValue("group", replica.group())
+            .addKeyValue("to", next)
+            .log("leadership handed over: {}", why);
+        var _ = replica.succession().handOver(next);
       }
     }
   }

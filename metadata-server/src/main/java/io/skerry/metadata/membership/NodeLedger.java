@@ -3,6 +3,7 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.raft.transport.PeerReach;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,13 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// What the leader of group 0 has heard of nodes since it leads. In memory only: a new leader
 /// counts every node's silence from its own beginning.
 public final class NodeLedger {
+  /// Whom a server has reached before this says nothing any more.
+  private static final Duration REACH_LASTS = Duration.ofSeconds(3);
+
   private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
   private final Map<String, Long> votersHeardNanos = new ConcurrentHashMap<>();
   private final Map<String, Report> voterReports = new ConcurrentHashMap<>();
+  private final Map<String, Told> reaches = new ConcurrentHashMap<>();
   private final Set<String> stopped = ConcurrentHashMap.newKeySet();
   private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
@@ -35,6 +41,8 @@ public final class NodeLedger {
 
   /// The last heartbeat of one node.
   private record Heard(long atNanos, Report report) {}
+
+  private record Told(long atNanos, PeerReach reach) {}
 
   /// What a server says of itself.
   ///
@@ -97,6 +105,7 @@ public final class NodeLedger {
     heard.clear();
     votersHeardNanos.clear();
     voterReports.clear();
+    reaches.clear();
     stopped.clear();
     beginNanos = System.nanoTime();
     lastNewNodeNanos = beginNanos;
@@ -131,16 +140,24 @@ public final class NodeLedger {
   /// A metadata server has told how it is.
   ///
   /// @return whether there is one of this name
-  public boolean voterReported(String name, Report report) {
+  public boolean voterReported(String name, Report report, PeerReach reach) {
     begin();
     Optional<Peer> known = peers.get().stream().filter(it -> it.name().equals(name)).findFirst();
     known.ifPresent(
         peer -> {
           voterReports.put(name, report);
+          reaches.put(peer.address(), new Told(System.nanoTime(), reach));
           stopped.remove(name);
           voterHeard(peer.address());
         });
     return known.isPresent();
+  }
+
+  LineSurvey lines() {
+    return new LineSurvey(
+        reaches.entrySet().stream()
+            .filter(it -> since(it.getValue().atNanos()).compareTo(REACH_LASTS) < 0)
+            .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().reach())));
   }
 
   /// What a metadata server has told is over.

@@ -39,7 +39,26 @@ final class PeerHealth {
         addJoining(rows, voter, problems);
       }
     }
+    addLines(servers, problems);
     addNumber(rows, problems);
+  }
+
+  private void addLines(List<NodeLedger.Voter> servers, List<HealthCheck.Problem> problems) {
+    LineSurvey lines = ledger.lines();
+    for (NodeLedger.Voter from : servers) {
+      List<String> beyond = lines.beyond(from.address());
+      for (NodeLedger.Voter to : servers) {
+        if (beyond.contains(to.address())) {
+          problems.add(
+              new HealthCheck.Problem(
+                  subject(from),
+                  "its line to %s is broken, in one direction or both".formatted(to.name()),
+                  "groups are led by a server that reaches both, if there is one",
+                  "see to the line between %s and %s: routes, firewalls, the size of packets (MTU)"
+                      .formatted(from.address(), to.address())));
+        }
+      }
+    }
   }
 
   private static HealthCheck.Problem down(NodeLedger.Voter voter, String doing) {

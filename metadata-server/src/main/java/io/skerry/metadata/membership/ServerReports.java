@@ -3,6 +3,8 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.transport.PeerReach;
+import io.skerry.metadata.raft.transport.Probes;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
@@ -17,17 +19,27 @@ import org.slf4j.LoggerFactory;
 public final class ServerReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerReports.class);
 
+  /// Leaves a successor or two their tries while rights can still be checked.
+  private static final Duration UNHEARD_MAX = RootDirectory.TRUSTED_FOR.dividedBy(3);
+
   private final Groups groups;
   private final NodeLedger ledger;
   private final LeaderClock clock;
   private final LeaderFitness fitness;
   private final Line line;
+  private final Probes probes;
   private final Self self;
   private boolean keyFits;
   private boolean member;
   private boolean ended;
   private Optional<String> hint = Optional.empty();
   private int asked;
+
+  /// Grows until there is an answer: while group 0 has no leader, no successor is better off.
+  private Duration patience = UNHEARD_MAX;
+
+  /// Since when it leads a group and gets no answer.
+  private long unheardNanos = System.nanoTime();
 
   /// The way to the leader.
   @FunctionalInterface
@@ -48,6 +60,7 @@ public final class ServerReports implements AutoCloseable {
       boolean member,
       KeysHeld keys,
       String damage,
+      PeerReach reach,
       boolean stopping) {}
 
   /// What it answers.
@@ -114,12 +127,14 @@ public final class ServerReports implements AutoCloseable {
       LeaderClock clock,
       LeaderFitness fitness,
       Line line,
+      Probes probes,
       Self self) {
     this.groups = groups;
     this.ledger = ledger;
     this.clock = clock;
     this.fitness = fitness;
     this.line = line;
+    this.probes = probes;
     this.self = self;
   }
 
@@ -128,6 +143,8 @@ public final class ServerReports implements AutoCloseable {
     if (ended) {
       return;
     }
+    probes.include(root.members().contains(self.address()) ? root.learners() : List.of());
+    giveUpIfUnheard(root);
     if (root.leading()) {
       clock.leads();
       NodeLedger.Report report =
@@ -139,8 +156,8 @@ public final class ServerReports implements AutoCloseable {
               self.damage(),
               "",
               FormatLevel.supported());
-      ledger.voterReported(self.name(), report);
-      fitness.step(groups.all(), LeaderFitness.unfit(ledger.voters()));
+      ledger.voterReported(self.name(), report, probes.reach());
+      fitness.step(groups.all(), LeaderFitness.unfit(ledger));
       if (self.certificateDue()) {
         line.report(self.address(), report(root)); // as others do
       }
@@ -153,8 +170,22 @@ public final class ServerReports implements AutoCloseable {
     }
   }
 
+  private void giveUpIfUnheard(GroupReplica root) {
+    long now = System.nanoTime();
+    if (root.leading() || groups.all().stream().noneMatch(GroupReplica::leading)) {
+      unheardNanos = now;
+    }
+    if (now - unheardNanos > patience.toNanos()) {
+      patience = patience.multipliedBy(2);
+      fitness.giveUp(groups.all(), "the leader of group 0 does not answer this server");
+    } else if (probes.deafTo(root.members())) {
+      fitness.giveUp(groups.all(), "most of the others cannot call this server");
+    }
+  }
+
   private Report report(GroupReplica root) {
-    return new Report(root.disk(), keyFits, member, self.keys(), self.damage(), ended);
+    return new Report(
+        root.disk(), keyFits, member, self.keys(), self.damage(), probes.reach(), ended);
   }
 
   /// Says that this server stops, so that nobody takes the next one down in the belief that it
@@ -181,6 +212,8 @@ public final class ServerReports implements AutoCloseable {
       case Answer.Heard heard -> {
         hint = Optional.of(leader);
         member = true;
+        patience = UNHEARD_MAX;
+        unheardNanos = System.nanoTime();
         clock.told(heard.leaderMillis());
         fitness.step(groups.all(), heard.unfit());
       }

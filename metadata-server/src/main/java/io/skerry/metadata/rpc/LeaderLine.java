@@ -123,6 +123,8 @@ public final class LeaderLine implements ServerReports.Line {
         .setMasterVersion(report.keys().version())
         .setKeyProblem(report.keys().problem())
         .setDamage(report.damage())
+        .addAllReached(report.reach().reached())
+        .addAllMissed(report.reach().missed())
         .build();
   }
 }

@@ -8,10 +8,12 @@ import io.skerry.metadata.membership.LeaderFitness;
 import io.skerry.metadata.membership.NodeLedger;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.raft.transport.PeerReach;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,11 +64,13 @@ final class PeerCalls {
         .isPresent()) {
       register(request);
     }
-    if (!leader.ledger().voterReported(request.getName(), report)) {
+    PeerReach reach =
+        new PeerReach(Set.copyOf(request.getReachedList()), Set.copyOf(request.getMissedList()));
+    if (!leader.ledger().voterReported(request.getName(), report, reach)) {
       throw new Failure(ErrorCode.RETRY, "the cluster is being set up");
     }
     return reply
-        .addAllUnfitServers(LeaderFitness.unfit(leader.ledger().voters()))
+        .addAllUnfitServers(LeaderFitness.unfit(leader.ledger()))
         .setServers(ClusterReplies.servers(leader.peers()))
         .build();
   }

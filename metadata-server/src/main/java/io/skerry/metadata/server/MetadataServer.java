@@ -248,6 +248,7 @@ public final class MetadataServer implements AutoCloseable {
         leaderClock,
         new LeaderFitness(own.address(), new HomeSites(watch.directory(), watch.peers())),
         new LeaderLine(own.told(), transport::peer, own.certificate(), clock),
+        transport.probes(),
         own);
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /// A network between servers that can be cut while clients reach them all: each stands behind a
@@ -50,6 +51,11 @@ public final class CutNetwork implements AutoCloseable {
   /// Nothing passes between this server and the others any more.
   public void cutOff(String server) {
     cuts.set(Set.of(server));
+  }
+
+  /// Nothing passes on some connections any more, by the names of who calls and who is called.
+  public void cutLines(BiPredicate<String, String> broken) {
+    cuts.setLines(broken);
   }
 
   public void heal() {

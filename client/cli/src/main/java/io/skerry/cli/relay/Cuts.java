@@ -2,15 +2,22 @@ package io.skerry.cli.relay;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /// The nodes that are cut off now, and the place where connections wait while they are.
 public final class Cuts {
-  private Set<String> nodes = Set.of();
+  private BiPredicate<String, String> broken = (_, _) -> false;
 
   /// Nothing more passes between these nodes and all others when this returns, but for bytes that
   /// were on their way already.
-  public synchronized void set(Set<String> cut) {
-    nodes = Set.copyOf(cut);
+  public void set(Set<String> cut) {
+    Set<String> nodes = Set.copyOf(cut);
+    setLines((caller, called) -> nodes.contains(caller) || nodes.contains(called));
+  }
+
+  /// The same for single lines, by the names of who calls and who is called.
+  public synchronized void setLines(BiPredicate<String, String> cut) {
+    broken = cut;
     notifyAll();
   }
 
@@ -23,8 +30,6 @@ public final class Cuts {
   }
 
   synchronized boolean apart(Optional<String> caller, String called) {
-    return caller.isPresent()
-        && !caller.get().equals(called)
-        && (nodes.contains(caller.get()) || nodes.contains(called));
+    return caller.isPresent() && !caller.get().equals(called) && broken.test(caller.get(), called);
   }
 }

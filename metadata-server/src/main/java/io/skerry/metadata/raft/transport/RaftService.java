@@ -3,12 +3,12 @@ package io.skerry.metadata.raft.transport;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
@@ -64,13 +64,18 @@ final class RaftService implements AutoCloseable {
           Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
 
   private final UnreadableSnapshots unreadable;
+  private final Probes probes;
   private final AppendEntriesRequestProcessor appendEntries;
   private final Map<RaftMethod, RpcProcessor<?>> processors = new EnumMap<>(RaftMethod.class);
 
   /// @param blocked addresses whose messages are dropped
   /// @param leases books of the groups, filled as they start
   RaftService(
-      Predicate<String> blocked, Map<String, LeaseBook> leases, UnreadableSnapshots unreadable) {
+      Predicate<String> blocked,
+      Map<String, LeaseBook> leases,
+      UnreadableSnapshots unreadable,
+      Probes probes) {
+    this.probes = probes;
     this.unreadable = unreadable;
     this.blocked = blocked;
     this.leases = leases;
@@ -91,7 +96,6 @@ final class RaftService implements AutoCloseable {
     processors.put(RaftMethod.GET_FILE, new GetFileRequestProcessor(executor));
     processors.put(RaftMethod.TIMEOUT_NOW, new TimeoutNowRequestProcessor(executor));
     processors.put(RaftMethod.READ_INDEX, new ReadIndexRequestProcessor(executor));
-    processors.put(RaftMethod.PING, new PingRequestProcessor(executor));
   }
 
   ServerServiceDefinition definition() {
@@ -115,6 +119,12 @@ final class RaftService implements AutoCloseable {
   }
 
   private void unary(RaftMethod method, Message request, StreamObserver<Message> answer) {
+    if (method == RaftMethod.PING) {
+      String silent = String.join("\n", probes.silent());
+      answer.onNext(ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(silent).build());
+      answer.onCompleted();
+      return;
+    }
     if (fromBlocked(request)) {
       answer.onError(Status.UNAVAILABLE.withDescription("blocked").asRuntimeException());
       return;

@@ -1,16 +1,22 @@
 package io.skerry.metadata.raft.transport;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.metadata.raft.lease.LeaseBook;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.HeartbeatChannels;
 import io.skerry.proto.types.Role;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -34,9 +40,7 @@ public final class RaftTransport implements AutoCloseable {
   public static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
-  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-  private static final int KEEP_ALIVE_SECONDS = 10;
-  private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 4;
+  private static final int PING_SECONDS = 10;
   private static final int SWEEP_MILLIS = 250;
   private static final int FLOW_WINDOW_BYTES = 4 << 20;
 
@@ -44,6 +48,7 @@ public final class RaftTransport implements AutoCloseable {
   private final SslContext tls;
   private final RaftService service;
   private final UnreadableSnapshots unreadable = new UnreadableSnapshots();
+  private final Probes probes = new Probes();
   private final Set<String> blocked = ConcurrentHashMap.newKeySet();
   private final Set<GroupRpcClient> clients = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -59,14 +64,14 @@ public final class RaftTransport implements AutoCloseable {
     } catch (SSLException e) {
       throw new UncheckedIOException("no TLS context from this server's certificate", e);
     }
-    this.service = new RaftService(blocked::contains, leases, unreadable);
+    this.service = new RaftService(blocked::contains, leases, unreadable, probes);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());
     var _ =
         timer.scheduleWithFixedDelay(
             this::expire, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-    var _ = timer.scheduleWithFixedDelay(this::stayConnected, 1, 1, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::probe, 1, 1, TimeUnit.SECONDS);
   }
 
   /// What the server's port must serve, behind its role gate.
@@ -87,6 +92,10 @@ public final class RaftTransport implements AutoCloseable {
   /// Calls back when a peer cannot be given a snapshot in this folder; the action must not wait.
   public void onUnreadable(Path snapshots, Runnable action) {
     unreadable.watch(snapshots, action);
+  }
+
+  public Probes probes() {
+    return probes;
   }
 
   /// The connection to a peer, for other calls than Raft's.
@@ -157,15 +166,13 @@ public final class RaftTransport implements AutoCloseable {
       throw new IllegalStateException("the transport is closed");
     }
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(endpoint.getIp(), endpoint.getPort())
+        HeartbeatChannels.watched(
+                NettyChannelBuilder.forAddress(endpoint.getIp(), endpoint.getPort()))
             .sslContext(tls)
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .directExecutor()
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(FLOW_WINDOW_BYTES)
-            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
             .disableRetry()
             .intercept(FormatHeader.sender())
             .build();
@@ -198,15 +205,40 @@ public final class RaftTransport implements AutoCloseable {
     }
   }
 
-  /// Followers say nothing to each other until an election, which shall not wait for a handshake.
-  private void stayConnected() {
+  /// Followers would say nothing to each other until an election, which shall neither wait for a
+  /// handshake nor find that a connection is dead.
+  private void probe() {
     try {
-      connect(clients.stream().flatMap(client -> client.others().stream()).distinct().toList());
+      probes
+          .round(clients.stream().flatMap(client -> client.others().stream()).toList())
+          .forEach(this::ping);
     } catch (RuntimeException e) {
       if (!closed) {
-        LOG.warn("no connection to a voter was begun", e); // the timer must go on
+        LOG.warn("the peers were not probed", e); // the timer must go on
       }
     }
+  }
+
+  private void ping(String address) {
+    Endpoint endpoint = endpoint(address);
+    if (!reachable(endpoint, true)) {
+      return;
+    }
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PING_SECONDS, TimeUnit.SECONDS);
+    ClientCall<Message, Message> call =
+        channel(endpoint).newCall(RaftMethod.PING.descriptor(), options);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(Message answer) {
+            String silent = ((ErrorResponse) answer).getErrorMsg();
+            probes.answered(address, silent.lines().noneMatch(selfAddress::equals));
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(PingRequest.newBuilder().setSendTimestamp(0).build());
+    call.halfClose();
   }
 
   private void expire() {
