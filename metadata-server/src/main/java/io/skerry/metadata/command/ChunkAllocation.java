@@ -129,7 +129,9 @@ final class ChunkAllocation {
           "placement groups at " + policy.sites() + " are not formed yet; see skerry health");
     }
     return new RejectedException(
-        ErrorCode.NO_SPACE,
+        Placement.hasRoom(state.clusterMap(), policy)
+            ? ErrorCode.NOT_ENOUGH_COPIES
+            : ErrorCode.NO_SPACE,
         "No placement group has "
             + policy.minCopies()
             + " storage nodes that are up and have space; skerry health says which are full or"

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -50,7 +51,12 @@ public final class SessionLeases {
     ENDING
   }
 
-  private record Heard(long nanos, State state) {
+  /// @param patienceNanos for how long its client's calls wait
+  private record Heard(long nanos, State state, long patienceNanos) {
+    Heard(long nanos, State state) {
+      this(nanos, state, 0);
+    }
+
     boolean closed() {
       return state == State.DISMISSED || state == State.ENDING;
     }
@@ -107,7 +113,19 @@ public final class SessionLeases {
 
   private boolean note(long session, State state) {
     Heard now = new Heard(nanoClock.getAsLong(), state);
-    return heard.merge(session, now, (old, fresh) -> old.closed() ? old : fresh).equals(now);
+    Heard noted =
+        heard.merge(
+            session,
+            now,
+            (old, _) -> old.closed() ? old : new Heard(now.nanos(), state, old.patienceNanos()));
+    return noted.state() == state && noted.nanos() == now.nanos();
+  }
+
+  /// While it has no locks, a session that was just renewed outlasts its lease by as long as its
+  /// client waits for an answer, up to the length of a rest (ADR 0131).
+  public void bearWith(long session, Duration patience) {
+    long nanos = Math.clamp(patience.toNanos(), 0, (RESTING_LEASES - 1) * lease.toNanos());
+    heard.computeIfPresent(session, (_, old) -> new Heard(old.nanos(), old.state(), nanos));
   }
 
   /// Renews a session no more. It does not end at once: its client relies on the lease that it has.
@@ -122,8 +140,14 @@ public final class SessionLeases {
     long now = nanoClock.getAsLong();
     Heard last =
         heard.computeIfPresent(
-            session.id(), (id, old) -> ranOut(old, now) ? new Heard(now, State.ENDING) : old);
+            session.id(),
+            (id, old) -> over(session, old, now) ? new Heard(now, State.ENDING) : old);
     return last != null && last.state() == State.ENDING;
+  }
+
+  private boolean over(Session session, Heard last, long now) {
+    boolean patient = last.state() == State.AWAKE && mayRest(session);
+    return ranOut(last, patient ? now - last.patienceNanos() : now);
   }
 
   private boolean ranOut(Heard last, long now) {
@@ -149,7 +173,12 @@ public final class SessionLeases {
     heard.forEach(
         (id, last) -> {
           if (ranOut(last, now)) {
-            rows.get(Session.key(id)).ifPresentOrElse(expired::add, () -> heard.remove(id));
+            Optional<Session> row = rows.get(Session.key(id));
+            if (row.isEmpty()) {
+              heard.remove(id);
+            } else if (over(row.get(), last, now)) {
+              expired.add(row.get());
+            }
           }
         });
     return expired;

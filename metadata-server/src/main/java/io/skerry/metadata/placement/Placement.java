@@ -37,6 +37,13 @@ public final class Placement {
     return best.isEmpty() ? best(map, policy, usableSites(map, policy, Optional.empty())) : best;
   }
 
+  /// Whether there would be candidates if all nodes were up.
+  public static boolean hasRoom(ClusterMap map, Namespace.Policy policy) {
+    List<Node> allUp =
+        map.nodes().stream().map(it -> it.withState(true, it.address(), it.space())).toList();
+    return !candidates(new ClusterMap(allUp, map.groups()), policy, List.of()).isEmpty();
+  }
+
   /// One of the candidates, by the seed.
   public static <T> Optional<T> pick(List<T> candidates, long seed) {
     return candidates.isEmpty()

@@ -33,6 +33,7 @@ import io.skerry.proto.rpc.UncommittedCopies;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -89,6 +90,9 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
                   caller,
                   new OpenSession(caller, mutations.nowMillis(), request.getDelegations()));
           var _ = mutations.leases(replica).renew(applied.id());
+          mutations
+              .leases(replica)
+              .bearWith(applied.id(), Duration.ofMillis(request.getPatienceMillis()));
           return OpenSessionReply.newBuilder()
               .setSession(applied.id())
               .setGroup(replica.group())
@@ -131,6 +135,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
       throw new Failure(ErrorCode.SESSION_LOST, "session " + id + " has ended");
     }
+    leases.bearWith(id, Duration.ofMillis(request.getPatienceMillis()));
     noteAwaited(replica, caller, own.get(), request.getUncommittedList());
     return RenewSessionReply.newBuilder()
         .setLeaseMillis(leases.leaseMillis())

@@ -189,7 +189,7 @@ class InlineFilesTest {
             List.of()));
     ChunkDemand large = new ChunkDemand(session, 1, 1, List.of(), 0);
     ChunkDemand any = new ChunkDemand(session, 2, 1, List.of(), 0, /* maybeSmall= */ true);
-    scene.rejected(ErrorCode.NO_SPACE, scene.create(ALICE, "f", 0644, large));
+    scene.rejected(ErrorCode.NOT_ENOUGH_COPIES, scene.create(ALICE, "f", 0644, large));
 
     List<ChunkId> given = scene.done(scene.create(ALICE, "f", 0644, any)).chunks();
     Inode file = scene.stat("f");

@@ -12,12 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class P8ExactlyOnceTest {
@@ -101,11 +103,17 @@ class P8ExactlyOnceTest {
   @Test
   void wantOfNodesIsFinalWhereTheMapIsTheNewest() {
     scene.done(withoutNodes(2));
-    assertRejected(ErrorCode.NO_SPACE, allocate(1, 2));
+    assertRejected(ErrorCode.NOT_ENOUGH_COPIES, allocate(1, 2));
 
     scene.done(Scene.adoption(3));
-    assertRejected(ErrorCode.NO_SPACE, allocate(1, 3));
+    assertRejected(ErrorCode.NOT_ENOUGH_COPIES, allocate(1, 3));
     assertInstanceOf(Outcome.Done.class, allocate(2, 3));
+  }
+
+  @Test
+  void nodesThatAreFullAreNotWaitedFor() {
+    scene.done(withNodes(2, node -> node.withState(false, node.address(), new Node.Space(1, 0))));
+    assertRejected(ErrorCode.NO_SPACE, allocate(1, 2));
   }
 
   private Outcome allocate(long number, long mapVersion) {
@@ -116,15 +124,17 @@ class P8ExactlyOnceTest {
 
   /// The map in which all storage nodes are down.
   private static AdoptRoot withoutNodes(int version) {
+    return withNodes(version, node -> node.withState(false, node.address(), node.space()));
+  }
+
+  private static AdoptRoot withNodes(int version, UnaryOperator<Node> change) {
     AdoptRoot full = Scene.adoption(version);
     return new AdoptRoot(
         full.nowNanos(),
         full.group(),
         full.cluster(),
         full.mapVersion(),
-        full.nodes().stream()
-            .map(node -> node.withState(false, node.address(), node.space()))
-            .toList(),
+        full.nodes().stream().map(change).toList(),
         full.placementGroups(),
         full.namespaces());
   }

@@ -81,4 +81,27 @@ final class SessionLeasesTest {
     assertFalse(expiredAfter(1));
     assertTrue(leases.admit("user/alice"), "those that are not there count no more");
   }
+
+  @Test
+  void oneWithoutLocksLastsWhileItsClientWaits() {
+    commit(PLAIN);
+    leases.bearWith(PLAIN.id(), Duration.ofSeconds(30));
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(50));
+    assertFalse(leases.ends(PLAIN));
+    assertTrue(expiredAfter(1));
+
+    leases.bearWith(PLAIN.id(), Duration.ofDays(1));
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(700));
+    assertTrue(expiredAfter(1));
+  }
+
+  @Test
+  void patienceKeepsNoLock() {
+    commit(LOCKING);
+    leases.bearWith(LOCKING.id(), Duration.ofSeconds(30));
+    assertTrue(expiredAfter(21));
+    assertTrue(leases.ends(LOCKING));
+  }
 }

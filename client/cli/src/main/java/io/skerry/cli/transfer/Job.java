@@ -176,7 +176,7 @@ final class Job {
 
   private static boolean hopeless(SkerryException failure) {
     return switch (failure.errorCode()) {
-      case UNAVAILABLE, NO_SPACE, UNAUTHENTICATED, WRONG_CLUSTER -> true;
+      case UNAVAILABLE, NO_SPACE, NOT_ENOUGH_COPIES, UNAUTHENTICATED, WRONG_CLUSTER -> true;
       default -> false;
     };
   }

@@ -131,7 +131,7 @@ final class ChunkSupply {
     try {
       chunks = context.calls().allocate(path, nextBatch, avoid, /* small= */ false);
     } catch (SkerryException e) {
-      if (avoid.isEmpty() || !tooChoosy(e.errorCode())) {
+      if (avoid.isEmpty() || e.errorCode() != ErrorCode.NO_SPACE) {
         throw e;
       }
       chunks = context.calls().allocate(path, nextBatch, Set.of(), /* small= */ false);
@@ -146,9 +146,5 @@ final class ChunkSupply {
           ErrorCode.INTERNAL, path.toString(), path + ": the server allocated no chunk");
     }
     nextBatch = Math.min(BATCH_MAX, nextBatch * 2);
-  }
-
-  private static boolean tooChoosy(ErrorCode code) {
-    return code == ErrorCode.NO_SPACE || code == ErrorCode.NOT_ENOUGH_COPIES;
   }
 }

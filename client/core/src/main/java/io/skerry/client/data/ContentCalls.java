@@ -135,7 +135,7 @@ public final class ContentCalls {
       throws SkerryException {
     AtomicLong session = new AtomicLong();
     AllocateChunksReply reply =
-        calls.mutate(
+        calls.allocate(
             path,
             NamespaceServiceGrpc.getAllocateChunksMethod(),
             id -> {

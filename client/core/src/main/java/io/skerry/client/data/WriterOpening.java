@@ -82,7 +82,7 @@ record WriterOpening(MetadataCalls calls, SpareChunks spares) {
     SpareChunks.Taking taking = spares.taking(path.namespace());
     WriteHandleReply reply;
     try {
-      reply = calls.mutate(path, method, id -> request.apply(id, taking.missing(id)));
+      reply = calls.allocate(path, method, id -> request.apply(id, taking.missing(id)));
     } catch (SkerryException e) {
       taking.failed();
       throw e;

@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.PosixUser;
 import io.skerry.client.SkerryException;
@@ -14,6 +15,9 @@ import java.util.function.Supplier;
 
 /// Queries and mutations about one path, with failures as users see them.
 public final class MetadataCalls {
+  /// Each refusal is an entry in the log.
+  private static final long ALLOCATE_AGAIN_MILLIS = 1_500;
+
   private static final long NO_INODE = 0;
 
   private final MetadataRouter router;
@@ -180,6 +184,28 @@ public final class MetadataCalls {
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     return mutate(path, path::toString, method, request);
+  }
+
+  /// The same for a change that asks for chunks: it waits for storage nodes that are down as for a
+  /// leader (ADR 0131).
+  public <Q, R> R allocate(
+      RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
+      throws SkerryException {
+    Deadline deadline = router.deadline();
+    Pause pause = new Pause(ALLOCATE_AGAIN_MILLIS);
+    while (true) {
+      try {
+        return mutate(path, method, request);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_ENOUGH_COPIES) {
+          throw e;
+        }
+        pause.take(deadline);
+        if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+      }
+    }
   }
 
   /// States something about the client's session in a namespace, which is opened if there is none;

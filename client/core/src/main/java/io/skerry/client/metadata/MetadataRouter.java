@@ -185,7 +185,11 @@ public final class MetadataRouter {
                 + callTimeout.toSeconds()
                 + " s (asked "
                 + search.asked()
-                + "): is a majority of them running?"
+                + "): "
+                + search
+                    .silentLeader()
+                    .map(leader -> leader + " is said to lead; can it be reached from here?")
+                    .orElse("is a majority of them running?")
                 + search.postponed().map(why -> " One had said: " + why + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;
     return open

@@ -9,7 +9,17 @@ public final class Pause {
   private static final long FIRST_MILLIS = 10;
   private static final long LAST_MILLIS = 200;
 
+  private final long lastMillis;
   private long ceilingMillis = FIRST_MILLIS;
+
+  public Pause() {
+    this(LAST_MILLIS);
+  }
+
+  /// One that grows further.
+  Pause(long lastMillis) {
+    this.lastMillis = lastMillis;
+  }
 
   /// Waits before the next attempt, not beyond the deadline. An interrupt ends it and stays set.
   public void take(Deadline deadline) {
@@ -19,7 +29,7 @@ public final class Pause {
   /// The same, less the time that the last attempt has waited at its server.
   void take(Deadline deadline, long waitedMillis) {
     long millis = ThreadLocalRandom.current().nextLong(ceilingMillis / 2, ceilingMillis + 1);
-    ceilingMillis = Math.min(LAST_MILLIS, ceilingMillis * 2);
+    ceilingMillis = Math.min(lastMillis, ceilingMillis * 2);
     long allowed = Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     try {
       Thread.sleep(Math.min(Math.max(0, millis - waitedMillis), allowed));

@@ -16,6 +16,10 @@ final class Search {
   private final Set<String> asked = new LinkedHashSet<>();
   private final Set<String> hopeless = new LinkedHashSet<>();
   private final Map<String, Integer> silences = new HashMap<>();
+
+  /// Whom each server has named as leader in its last answer.
+  private final Map<String, String> named = new HashMap<>();
+
   private int position;
   private String next;
   private Optional<String> postponed = Optional.empty();
@@ -37,6 +41,11 @@ final class Search {
   }
 
   void failed(String server, Verdict verdict) {
+    if (verdict.code() == ErrorCode.UNAVAILABLE) {
+      named.remove(server);
+    } else {
+      named.put(server, verdict.leader().orElse(server));
+    }
     if (verdict.code() == ErrorCode.UNAVAILABLE && verdict.mayHaveRun()) {
       silences.merge(server, 1, Integer::sum);
     }
@@ -67,6 +76,13 @@ final class Search {
   /// Whether every server of the row failed in a way that waiting does not mend.
   boolean allHopeless() {
     return hopeless.containsAll(row);
+  }
+
+  /// One that others still follow, and that gives no answer here.
+  Optional<String> silentLeader() {
+    return named.values().stream()
+        .filter(it -> asked.contains(it) && !named.containsKey(it))
+        .findAny();
   }
 
   /// Why a server has said last that it will answer later.

@@ -68,10 +68,16 @@ public final class Sessions implements AutoCloseable {
 
   private OpenSessionRequest opening(String scope) {
     OpenSessionRequest.Builder request =
-        OpenSessionRequest.newBuilder().setDelegations(delegations);
+        OpenSessionRequest.newBuilder()
+            .setDelegations(delegations)
+            .setPatienceMillis(patienceMillis());
     return scope.startsWith(GROUP)
         ? request.setGroup(Integer.parseInt(scope.substring(GROUP.length()))).build()
         : request.setNamespace(scope).build();
+  }
+
+  private int patienceMillis() {
+    return (int) Math.min(Integer.MAX_VALUE, callTimeout().toMillis());
   }
 
   /// Executes one mutation exactly once, or says that nobody knows.
@@ -250,7 +256,7 @@ public final class Sessions implements AutoCloseable {
         return other;
       }
       long asked = ElapsedTime.nanos();
-      // A repeated call may open a second session; it holds nothing and ends with its lease.
+      // A repeated call may open a second session; it holds nothing and ends by itself.
       OpenSessionReply reply =
           router.call(
               new RoutedCall<>(
@@ -262,19 +268,21 @@ public final class Sessions implements AutoCloseable {
       router.learn(reply.getServers());
       Session opened = new Session(scope, reply, asked, ElapsedTime::nanos);
       live.put(scope, opened);
-      keepAlive(opened);
+      keepAlive(opened, asked);
       return opened;
     }
   }
 
-  private synchronized void keepAlive(Session session) {
+  /// @param sinceNanos when the last renewal began: one that took long is followed at once
+  private synchronized void keepAlive(Session session, long sinceNanos) {
     if (closed) {
       return;
     }
     if (renewer.isEmpty()) {
       renewer = Optional.of(Timers.daemon("skerry-sessions"));
     }
-    long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE);
+    long taken = TimeUnit.NANOSECONDS.toMillis(ElapsedTime.nanos() - sinceNanos);
+    long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE - taken);
     Runnable due = () -> renewals.execute(() -> renew(session));
     var unused = renewer.get().schedule(due, pause, TimeUnit.MILLISECONDS);
   }
@@ -283,10 +291,10 @@ public final class Sessions implements AutoCloseable {
     if (live.get(session.scope()) != session) {
       return;
     }
+    long begun = ElapsedTime.nanos();
     try {
-      long millis = session.leaseMillis() / RENEWALS_IN_LEASE;
       if (!session.rests() || !writers.uncommitted(session.scope()).isEmpty()) {
-        callRenew(session, Deadline.after(millis, TimeUnit.MILLISECONDS));
+        callRenew(session, Deadline.after(session.leaseMillis(), TimeUnit.MILLISECONDS));
       }
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.SESSION_LOST) {
@@ -298,7 +306,7 @@ public final class Sessions implements AutoCloseable {
       // The channels were closed while this was on its way.
       return;
     }
-    keepAlive(session);
+    keepAlive(session, begun);
   }
 
   private void callRenew(Session session, Deadline deadline) throws CallFailedException {
@@ -310,6 +318,7 @@ public final class Sessions implements AutoCloseable {
                 SessionServiceGrpc.getRenewSessionMethod(),
                 RenewSessionRequest.newBuilder()
                     .setIdle(session.idle(sent))
+                    .setPatienceMillis(patienceMillis())
                     .addAllUncommitted(writers.uncommitted(session.scope()))
                     .setGroup(session.group())
                     .setSession(session.id())
@@ -328,7 +337,7 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// Ends all sessions as far as a second allows; the rest end with their leases.
+  /// Ends all sessions as far as a second allows; the rest end by themselves.
   @Override
   public void close() {
     List<Session> ending;

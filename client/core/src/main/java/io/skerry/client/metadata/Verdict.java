@@ -1,6 +1,7 @@
 package io.skerry.client.metadata;
 
 import io.grpc.Status;
+import io.skerry.client.transport.Channels;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.types.ErrorCode;
@@ -74,6 +75,9 @@ record Verdict(
     String message = status.getCode() + (description == null ? "" : ": " + description);
     Optional<String> nobody = Optional.empty();
     Optional<SSLException> tls = cause(failure, SSLException.class);
+    if (tls.filter(Channels::unanswered).isPresent()) {
+      return new Verdict(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, false);
+    }
     if (tls.isPresent()) {
       String words = "TLS was refused: " + tls.get().getMessage();
       return new Verdict(Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, words, nobody, true);

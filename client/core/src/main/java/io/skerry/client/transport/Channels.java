@@ -14,6 +14,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.NetUtil;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -98,6 +99,11 @@ public final class Channels implements AutoCloseable {
 
   private Congestion congestionTo(String serverName) {
     return congestions.computeIfAbsent(serverName, any -> new Congestion());
+  }
+
+  /// Whether a handshake has failed for the other side's silence, and not its refusal.
+  public static boolean unanswered(SSLException failure) {
+    return failure instanceof SslHandshakeTimeoutException;
   }
 
   /// What channels are opened with.

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.LeaderHints;
 import io.skerry.client.Skerry;
@@ -276,6 +277,7 @@ final class RoutingTest {
       assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
       await().until(() -> sessions.renewed() >= 2);
       assertEquals(0, sessions.ended());
+      assertEquals(30_000, sessions.renewals().get(0).getPatienceMillis());
     }
     assertEquals(1, sessions.opened());
     assertEquals(1, sessions.ended());
@@ -306,5 +308,13 @@ final class RoutingTest {
       search.failed(asked, Verdict.of(failure));
     }
     assertEquals("leader", search.next());
+    assertEquals(Optional.of("dead"), search.silentLeader());
+  }
+
+  @Test
+  void aHandshakeWithoutAnAnswerIsNoRefusal() {
+    Throwable silence = new SslHandshakeTimeoutException("timed out");
+    Verdict verdict = Verdict.of(Status.UNAVAILABLE.withCause(silence).asRuntimeException());
+    assertEquals(Verdict.Next.OTHER_SERVER, verdict.next());
   }
 }
