@@ -64,6 +64,6 @@ final class BlockLocations {
 
   private static String host(String address) {
     int colon = address.lastIndexOf(':');
-    return colon < 0 ? address : address.substring(0, colon);
+    return colon < 0 ? address : address.substring(0, colon).replace("[", "").replace("]", "");
   }
 }

@@ -3,9 +3,9 @@ package io.skerry.worker;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -26,11 +26,10 @@ final class StatusEndpoint implements AutoCloseable {
   }
 
   static StatusEndpoint start(
-      WorkerConfig.Address listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
+      HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
       throws StartRefusedException {
     try {
-      HttpServer server =
-          HttpServer.create(new InetSocketAddress(listen.host(), listen.port()), WAITING_MAX);
+      HttpServer server = HttpServer.create(listen.socketAddress(), WAITING_MAX);
       StatusEndpoint endpoint = new StatusEndpoint(server);
       JsonMapper json = new JsonMapper();
       server.createContext(

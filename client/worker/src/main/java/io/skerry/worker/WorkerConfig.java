@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -28,7 +29,7 @@ public record WorkerConfig(
     String cluster,
     String node,
     String site,
-    Address statusListen,
+    HostPort statusListen,
     List<String> metadataServers,
     Tls tls) {
   static final String SITE_DEFAULT = "a";
@@ -44,24 +45,11 @@ public record WorkerConfig(
   /// @param authority the cluster's certificate authority
   public record Tls(Path certificate, Path key, Path authority) {}
 
-  /// A host and a port.
-  public record Address(String host, int port) {
-    static Address parse(String key, String text) throws StartRefusedException {
-      int colon = text.lastIndexOf(':');
-      try {
-        int port = Integer.parseInt(text.substring(colon + 1));
-        if (colon > 0 && port >= 0 && port <= 65_535) {
-          return new Address(text.substring(0, colon), port);
-        }
-      } catch (NumberFormatException e) {
-        throw new StartRefusedException(key + ": \"" + text + "\" is not host:port", e);
-      }
-      throw new StartRefusedException(key + ": \"" + text + "\" is not host:port");
-    }
-
-    @Override
-    public String toString() {
-      return host + ':' + port;
+  private static HostPort address(String key, String text) throws StartRefusedException {
+    try {
+      return HostPort.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException(key + ": " + e.getMessage(), e);
     }
   }
 
@@ -138,7 +126,7 @@ public record WorkerConfig(
           required("cluster", cluster),
           required("node", node),
           site == null ? SITE_DEFAULT : site,
-          Address.parse("statusListen", required("statusListen", statusListen)),
+          address("statusListen", required("statusListen", statusListen)),
           servers(),
           new Tls(
               base.resolve(required("tls.certificate", files.certificate)),
@@ -151,7 +139,7 @@ public record WorkerConfig(
         throw new StartRefusedException("key metadataServers is missing");
       }
       for (String server : metadataServers) {
-        Address _ = Address.parse("metadataServers", String.valueOf(server));
+        address("metadataServers", String.valueOf(server));
       }
       return metadataServers;
     }

@@ -12,6 +12,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreFailedException;
 import io.skerry.proto.security.PeerIdentity;
+import io.skerry.proto.servers.HostPort;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,8 @@ package io.skerry.metadata.server;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.rpc.AuditLevel;
+import io.skerry.proto.servers.HostPort;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -243,5 +245,15 @@ public record MetadataConfig(
       throw new IllegalArgumentException(
           "voters must have this server: node " + node + ", address " + advertise);
     }
+  }
+
+  /// Where this server calls the one with that address. A router that translates its own need not
+  /// send it back.
+  String dialled(String address) {
+    if (!address.equals(advertise.toString())) {
+      return address;
+    }
+    boolean everywhere = listen.literal().filter(InetAddress::isAnyLocalAddress).isPresent();
+    return (everywhere ? new HostPort("127.0.0.1", listen.port()) : listen).toString();
   }
 }

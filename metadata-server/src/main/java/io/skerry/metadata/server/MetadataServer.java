@@ -247,7 +247,8 @@ public final class MetadataServer implements AutoCloseable {
         watch.ledger(),
         leaderClock,
         new LeaderFitness(own.address(), new HomeSites(watch.directory(), watch.peers())),
-        new LeaderLine(own.told(), transport::peer, own.certificate(), clock),
+        new LeaderLine(
+            own.told(), to -> transport.peer(config.dialled(to)), own.certificate(), clock),
         transport.probes(),
         own);
   }

@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;

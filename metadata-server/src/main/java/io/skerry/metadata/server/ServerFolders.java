@@ -8,6 +8,7 @@ import io.skerry.metadata.server.MetadataConfig.TlsFiles;
 import io.skerry.metadata.server.MetadataConfig.Voter;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Pem;
+import io.skerry.proto.servers.HostPort;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -54,6 +54,7 @@ public final class KeptServers {
       log.changed(known.told().addresses());
       writer.execute(() -> write(known.told()));
     }
+    Dialling.lookAhead(known.told().addresses());
   }
 
   private KnownServers.Told read() {

@@ -5,13 +5,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /// The metadata servers as one process knows them: those of its configuration, and before them
 /// those that it was told last.
 public final class KnownServers {
   private static final int SERVERS_MAX = 64;
-  private static final Pattern ADDRESS = Pattern.compile(".+:[0-9]{1,5}");
 
   private final List<String> configured;
   private volatile List<String> told;
@@ -68,6 +66,6 @@ public final class KnownServers {
 
   /// Whether this is of the form host:port.
   public static boolean wellFormed(String address) {
-    return ADDRESS.matcher(address).matches();
+    return HostPort.tryParse(address).isPresent();
   }
 }

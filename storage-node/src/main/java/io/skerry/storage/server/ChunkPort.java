@@ -11,6 +11,7 @@ import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.proto.servers.HostPort;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.rpc.ArrivalGate;
@@ -19,7 +20,6 @@ import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.RevocationGate;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -66,7 +66,7 @@ final class ChunkPort implements AutoCloseable {
       ChunkServiceEndpoint service,
       Executor workers)
       throws StartRefusedException {
-    StorageConfig.Address listen = config.listen();
+    HostPort listen = config.listen();
     int window = config.writeWindowMebibytes() << 20;
     WideWindows wide = new WideWindows(window, WIDE_BYTES_MAX, System::nanoTime);
     Consumer<Sockets.Opened> watch = opened -> wide.watch(opened.frames());
@@ -78,7 +78,7 @@ final class ChunkPort implements AutoCloseable {
             Sockets.loops());
     try {
       Server server =
-          NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
+          NettyServerBuilder.forAddress(listen.socketAddress())
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
@@ -120,10 +120,10 @@ final class ChunkPort implements AutoCloseable {
   /// Tries a port, so that a taken one is known before any data is opened.
   ///
   /// @throws StartRefusedException if it cannot be had
-  static void tryOut(StorageConfig.Address listen) throws StartRefusedException {
+  static void tryOut(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(listen.host(), listen.port()));
+      socket.bind(listen.socketAddress());
     } catch (IOException e) {
       throw new StartRefusedException(
           "cannot listen on " + listen + ": " + e.getMessage() + "; no data was touched", e);

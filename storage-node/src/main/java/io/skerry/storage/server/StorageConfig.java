@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.skerry.proto.servers.HostPort;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.scrub.ScrubPace;
 import io.skerry.storage.store.StartRefusedException;
@@ -47,9 +48,9 @@ public record StorageConfig(
     String node,
     String site,
     String rack,
-    Address listen,
-    Address advertise,
-    Address statusListen,
+    HostPort listen,
+    HostPort advertise,
+    HostPort statusListen,
     List<Path> data,
     long capacityBytes,
     long minFreeBytes,
@@ -100,24 +101,11 @@ public record StorageConfig(
   /// @param authority the cluster's certificate authority
   public record Tls(Path certificate, Path key, Path authority) {}
 
-  /// A host and a port.
-  public record Address(String host, int port) {
-    static Address parse(String key, String text) throws StartRefusedException {
-      int colon = text.lastIndexOf(':');
-      try {
-        int port = Integer.parseInt(text.substring(colon + 1));
-        if (colon > 0 && port >= 0 && port <= 65_535) {
-          return new Address(text.substring(0, colon), port);
-        }
-      } catch (NumberFormatException e) {
-        throw new StartRefusedException(key + ": \"" + text + "\" is not host:port", e);
-      }
-      throw new StartRefusedException(key + ": \"" + text + "\" is not host:port");
-    }
-
-    @Override
-    public String toString() {
-      return host + ':' + port;
+  private static HostPort address(String key, String text) throws StartRefusedException {
+    try {
+      return HostPort.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException(key + ": " + e.getMessage(), e);
     }
   }
 
@@ -205,9 +193,9 @@ public record StorageConfig(
           required("node", node),
           site == null ? SITE_DEFAULT : site,
           rack == null ? RACK_DEFAULT : rack,
-          Address.parse("listen", required("listen", listen)),
-          Address.parse("advertise", required("advertise", advertise)),
-          Address.parse("statusListen", required("statusListen", statusListen)),
+          address("listen", required("listen", listen)),
+          address("advertise", required("advertise", advertise)),
+          address("statusListen", required("statusListen", statusListen)),
           directories(base),
           notNegative("capacityBytes", capacityBytes),
           notNegative("minFreeBytes", minFreeBytes),
@@ -259,7 +247,7 @@ public record StorageConfig(
         throw new StartRefusedException("key metadataServers is missing");
       }
       for (String server : metadataServers) {
-        Address.parse("metadataServers", String.valueOf(server));
+        address("metadataServers", String.valueOf(server));
       }
       return metadataServers;
     }

@@ -11,6 +11,7 @@ import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.Dialling;
 import io.skerry.proto.servers.HeartbeatChannels;
 import io.skerry.proto.types.Role;
 import java.util.Iterator;
@@ -31,7 +32,6 @@ public final class PeerChannels implements AutoCloseable {
   private static final long IDLE_SECONDS = 60;
   private static final long KEEP_ALIVE_SECONDS = 30;
   private static final long STOP_SECONDS = 2;
-  private static final int PORT_MAX = 65_535;
 
   private final SilentSources silent = new SilentSources(System::nanoTime);
   private final SslContext context;
@@ -76,23 +76,13 @@ public final class PeerChannels implements AutoCloseable {
   }
 
   private Link open(Peer peer) {
-    int colon = peer.address.lastIndexOf(':');
-    if (colon <= 0) {
-      throw new IllegalArgumentException("not host:port: " + peer.address);
-    }
-    String host = peer.address.substring(0, colon);
-    int port = Integer.parseInt(peer.address.substring(colon + 1));
-    if (port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException("no port: " + port); // gRPC would find out too late
-    }
     Congestion congestion = new Congestion();
     NettyChannelBuilder channel =
-        NettyChannelBuilder.forAddress(host, port)
+        Dialling.to(peer.address, peer.serverName)
             .eventLoopGroup(loop)
             .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
             .sslContext(context)
-            .overrideAuthority(peer.serverName)
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(WINDOW_BYTES)
             .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.proto.servers.HostPort;
 import io.skerry.storage.store.StartRefusedException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -35,9 +36,9 @@ final class StorageConfigTest {
             "s1",
             "a",
             "r1",
-            new StorageConfig.Address("127.0.0.1", 7001),
-            new StorageConfig.Address("s1.example", 7001),
-            new StorageConfig.Address("127.0.0.1", 7002),
+            new HostPort("127.0.0.1", 7001),
+            new HostPort("s1.example", 7001),
+            new HostPort("127.0.0.1", 7002),
             List.of(Path.of("/srv/s1/data")),
             0,
             0,

@@ -59,7 +59,7 @@ final class ChunkFetcherTest {
                       Duration.ofSeconds(15),
                       () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)))
                   .getMessage());
-      assertTrue(why.contains("s2: it has stalled") && why.contains("s3: not host:port"), why);
+      assertTrue(why.contains("s2: it has stalled") && why.contains("is not host:port"), why);
 
       String next =
           String.valueOf(

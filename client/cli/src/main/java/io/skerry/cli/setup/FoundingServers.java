@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ClientFile;
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +20,9 @@ import picocli.CommandLine.Option;
 /// The first metadata servers of a cluster, new or restored, and where their folders are written.
 final class FoundingServers {
   private static final Pattern SERVER =
-      Pattern.compile("([a-z0-9-]+)=([^:@]+)(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
+      Pattern.compile("([a-z0-9-]+)=([^:@\\[]+|\\[[^@\\]]+])(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
   private static final int PORT = 9400;
-  private static final int PORT_MAX = 65_533;
+  static final int PORT_MAX = 65_533;
 
   @Option(
       names = "--metadata",
@@ -88,13 +89,15 @@ final class FoundingServers {
   private Object server(String text, Path folder, List<String> addresses) {
     Matcher matcher = SERVER.matcher(text);
     if (!matcher.matches()) {
-      throw Failure.usage("--metadata " + text + ": expected NAME=HOST[:PORT][@SITE]");
+      throw Failure.usage(
+          "--metadata " + text + ": expected NAME=HOST[:PORT][@SITE], an IPv6 address in brackets");
     }
     int port = matcher.group(3) == null ? PORT : Integer.parseInt(matcher.group(3));
     if (port < 1 || port > PORT_MAX) {
       throw Failure.usage("--metadata " + text + ": the port must be between 1 and " + PORT_MAX);
     }
-    addresses.add(matcher.group(2) + ':' + port);
+    String host = HostPort.bare(matcher.group(2));
+    addresses.add(new HostPort(host, port).toString());
     return Json.object(
         "node",
         matcher.group(1),
@@ -103,7 +106,7 @@ final class FoundingServers {
         "rack",
         "r" + addresses.size(),
         "host",
-        matcher.group(2),
+        host,
         "port",
         port,
         "joinPort",

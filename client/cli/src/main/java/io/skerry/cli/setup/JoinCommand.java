@@ -8,11 +8,15 @@ import io.skerry.client.JoinedIdentity;
 import io.skerry.client.SkerryException;
 import io.skerry.client.config.ClientFile;
 import io.skerry.proto.security.JoinToken;
+import io.skerry.proto.servers.HostPort;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -58,7 +63,9 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--host",
       paramLabel = "HOST",
-      description = "Address at which others reach a server (default: 127.0.0.1).")
+      description =
+          "Name or address at which others reach a server (default: 127.0.0.1). Unless it is an"
+              + " IP address of this machine, the server listens on all of them.")
   private String host = LOOPBACK;
 
   @Option(
@@ -104,6 +111,12 @@ public final class JoinCommand implements Callable<Integer> {
     if (directory.isPresent() && Files.exists(shell.local(directory.get()).resolve("conf"))) {
       throw Failure.of(directory.get() + ": has a conf folder already");
     }
+    host = HostPort.bare(host);
+    if (Stream.of(chosenPort, joinPort, statusPort)
+        .flatMap(Optional::stream)
+        .anyMatch(port -> port < 1 || port > FoundingServers.PORT_MAX)) {
+      throw Failure.usage("a port must be between 1 and " + FoundingServers.PORT_MAX);
+    }
     if (token.equals("-")) {
       token = firstLine();
     }
@@ -144,21 +157,36 @@ public final class JoinCommand implements Callable<Integer> {
     // identity.
     Path folder = shell.local(directory.orElse(identity.name()));
     int port = chosenPort.orElse(identity.founded().isPresent() ? METADATA_PORT : PORT);
-    String address = host + ':' + port;
-    String status = LOOPBACK + ':' + statusPort.orElse(port + 2);
-    String join = host + ':' + joinPort.orElse(port + 1);
+    NodeFiles.Addresses addresses =
+        new NodeFiles.Addresses(
+            listening(new HostPort(host, port)).toString(),
+            new HostPort(host, port).toString(),
+            LOOPBACK + ':' + statusPort.orElse(port + 2),
+            new HostPort(host, joinPort.orElse(port + 1)).toString());
     Path key =
         masterKey
             .map(shell::local)
             .orElseGet(() -> folder.resolveSibling("keys").resolve("master.key"));
-    NodeFiles.writeServer(
-        folder, identity, new NodeFiles.Addresses(address, address, status, join), key, learner);
+    NodeFiles.writeServer(folder, identity, addresses, key, learner);
     if (identity.founded().isPresent() && !Files.exists(key)) {
       shell.terminal().line("copy the cluster's master key to " + key + ", mode 0600");
     }
     Path config = folder.resolve("conf").resolve(identity.role() + ".yaml");
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     shell.terminal().line("start it: skerry server " + identity.role() + " --config " + config);
+  }
+
+  /// Where a server listens that others reach at this address: there if that is surely this
+  /// machine. A router may translate an address, and a name may move, or be loopback in
+  /// `/etc/hosts`.
+  static HostPort listening(HostPort advertised) throws SocketException {
+    Optional<InetAddress> literal = advertised.literal();
+    boolean here =
+        literal.isPresent()
+            ? literal.get().isLoopbackAddress()
+                || NetworkInterface.getByInetAddress(literal.get()) != null
+            : advertised.host().equals("localhost");
+    return here ? advertised : new HostPort("0.0.0.0", advertised.port());
   }
 
   private void user(JoinedIdentity identity) throws IOException {

@@ -80,7 +80,7 @@ final class MetadataFile {
         .formatted(
             addresses.listen(),
             addresses.advertise(),
-            addresses.join(),
+            addresses.joinListen(),
             addresses.join(),
             addresses.status());
   }

@@ -1,6 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.client.JoinedIdentity;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,10 @@ public final class NodeFiles {
   public record Addresses(String listen, String advertise, String status, String join) {
     public Addresses(String listen, String advertise, String status) {
       this(listen, advertise, status, "");
+    }
+
+    String joinListen() {
+      return new HostPort(HostPort.parse(listen).host(), HostPort.parse(join).port()).toString();
     }
   }
 

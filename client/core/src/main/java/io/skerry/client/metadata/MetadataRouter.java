@@ -84,6 +84,7 @@ public final class MetadataRouter {
       } catch (StatusRuntimeException e) {
         verdict = Verdict.of(e);
         unexamined = Verdict.unexamined(e);
+        search.noticed(server, Verdict.reason(e));
       }
       mayHaveRun |= verdict.mayHaveRun();
       servers.learn(verdict.servers());
@@ -190,6 +191,7 @@ public final class MetadataRouter {
                     .silentLeader()
                     .map(leader -> leader + " is said to lead; can it be reached from here?")
                     .orElse("is a majority of them running?")
+                + search.reasons()
                 + search.postponed().map(why -> " One had said: " + why + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;
     return open

@@ -3,11 +3,13 @@ package io.skerry.client.metadata;
 import io.skerry.client.metadata.Verdict.Next;
 import io.skerry.proto.types.ErrorCode;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The order in which one call asks the servers: where the last one pointed, else the next in the
 /// row.
@@ -20,6 +22,7 @@ final class Search {
   /// Whom each server has named as leader in its last answer.
   private final Map<String, String> named = new HashMap<>();
 
+  private final Map<String, String> reasons = new LinkedHashMap<>();
   private int position;
   private String next;
   private Optional<String> postponed = Optional.empty();
@@ -71,6 +74,18 @@ final class Search {
       position = (position + 1) % row.size(); // a hint has led there just now
     }
     next = row.get(position);
+  }
+
+  /// Notes why an attempt has failed, if more is known than that it gave no answer.
+  void noticed(String server, Optional<String> reason) {
+    reason.ifPresent(it -> reasons.put(server, it));
+  }
+
+  /// A sentence for each of those, with a space before it.
+  String reasons() {
+    return reasons.entrySet().stream()
+        .map(it -> ' ' + it.getKey() + ": " + it.getValue() + '.')
+        .collect(Collectors.joining());
   }
 
   /// Whether every server of the row failed in a way that waiting does not mend.

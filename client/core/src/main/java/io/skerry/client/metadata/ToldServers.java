@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.client.LeaderHints;
 import io.skerry.proto.rpc.ListServersReply;
 import io.skerry.proto.rpc.ServerList;
+import io.skerry.proto.servers.Dialling;
 import io.skerry.proto.servers.KnownServers;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ final class ToldServers implements StreamObserver<ListServersReply> {
     LeaderHints.Servers kept = hints.servers();
     this.known =
         new KnownServers(configured, new KnownServers.Told(kept.version(), kept.addresses()));
+    Dialling.lookAhead(known.all());
   }
 
   /// What was told last comes first; what was configured stays a last resort.
@@ -45,6 +47,7 @@ final class ToldServers implements StreamObserver<ListServersReply> {
     askedAtNanos.set(System.nanoTime());
     sites = sites(list);
     KnownServers.Told told = known.told();
+    Dialling.lookAhead(told.addresses());
     // Hints are for what configuration does not say.
     if (!known.all().equals(before)) {
       hints.rememberServers(new LeaderHints.Servers(told.version(), told.addresses()));

@@ -54,6 +54,15 @@ record Verdict(
         || ErrorTrailer.detail(failure).filter(ErrorDetail::getUnexamined).isPresent();
   }
 
+  /// Why a server is unavailable that may well be running.
+  static Optional<String> reason(Throwable failure) {
+    return ErrorTrailer.detail(failure)
+        .filter(detail -> ErrorCode.ofNumber(detail.getCode()) == ErrorCode.UNAVAILABLE)
+        .map(ErrorDetail::getMessage)
+        .filter(message -> !message.isEmpty())
+        .or(() -> cause(failure, UnknownHostException.class).map(e -> "the DNS tells no address"));
+  }
+
   private static Verdict ofDetail(ErrorDetail detail) {
     ErrorCode code = ErrorCode.ofNumber(detail.getCode());
     String message = detail.getMessage();

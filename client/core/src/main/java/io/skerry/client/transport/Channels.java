@@ -15,17 +15,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import io.netty.util.NetUtil;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.Dialling;
 import io.skerry.proto.types.Role;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,15 +39,12 @@ public final class Channels implements AutoCloseable {
   /// A message is at most one frame of blocks or one page of a listing.
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-  private static final int PORT_MAX = 65_535;
-
   private static final int FLOW_WINDOW_BYTES = 2 << 20;
 
   /// The longest read of a stream fits into half of it, from where on a window is refilled: so it
   /// takes one round trip, and no word back. What a node may send is bounded by what it was asked.
   private static final int STORAGE_WINDOW_BYTES = 9 << 20;
 
-  private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
   private static final int KEEP_ALIVE_SECONDS = 20;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
   private static final long CLOSE_MILLIS = 1_000;
@@ -142,13 +136,12 @@ public final class Channels implements AutoCloseable {
     EventLoop loop = loops.next();
     Congestion congestion = congestionTo(target.serverName());
     ManagedChannel channel =
-        builder(target.address())
+        builder(target.address(), target.serverName())
             .flowControlWindow(target.windowBytes())
             .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
             .eventLoopGroup(loop)
             .sslContext(tlsContext())
-            .overrideAuthority(target.serverName())
             .build();
     return new Connected(channel, new MetadataCaller(channel, loop));
   }
@@ -165,39 +158,15 @@ public final class Channels implements AutoCloseable {
   }
 
   /// Everything but TLS, which differs between calling and joining.
-  static NettyChannelBuilder builder(String address) {
-    int colon = address.lastIndexOf(':');
-    if (colon < 1) {
-      throw new IllegalArgumentException("not an address of the form host:port: " + address);
-    }
-    String host = address.substring(0, colon);
-    int port = Integer.parseInt(address.substring(colon + 1));
-    if (port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException("no port: " + address);
-    }
-    return toward(host, port)
+  static NettyChannelBuilder builder(String address, String serverName) {
+    return Dialling.to(address, serverName)
         .intercept(new Detached())
         .directExecutor()
         .disableRetry()
         .flowControlWindow(FLOW_WINDOW_BYTES)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
-  }
-
-  /// A literal address needs no resolver, whose classes cost start-up time.
-  private static NettyChannelBuilder toward(String host, int port) {
-    byte[] literal = NetUtil.createByteArrayFromIpAddressString(host);
-    if (literal == null) {
-      return NettyChannelBuilder.forAddress(host, port);
-    }
-    try {
-      InetAddress address = InetAddress.getByAddress(literal);
-      return NettyChannelBuilder.forAddress(new InetSocketAddress(address, port));
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("not an address: " + host, e);
-    }
+        .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Ends all calls, within two seconds.

@@ -33,8 +33,10 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,7 @@ import javax.net.ssl.SSLException;
 public final class JoinCall {
   private static final String PROOF_CONTEXT = "skerry-join-v1";
   private static final long ATTEMPT_SECONDS = 5;
+  private static final int ATTEMPT_GROWTH_MAX = 3;
   private static final long ROUND_PAUSE_MILLIS = 200;
 
   private final JoinToken token;
@@ -116,12 +119,19 @@ public final class JoinCall {
   JoinReply ask() throws SkerryException {
     Deque<String> servers = new ArrayDeque<>(token.servers());
     String last = "no server was asked";
+    Map<String, Integer> attempts = new HashMap<>();
     Set<String> strangers = new HashSet<>();
     while (true) {
       String server = servers.remove();
       servers.addLast(server);
       try {
-        return verified(ask(server));
+        // Each dead address of a name takes its time, so a second attempt gets more.
+        return verified(
+            ask(
+                server,
+                ATTEMPT_SECONDS
+                    * attempts.merge(
+                        server, 1, (n, one) -> Math.min(ATTEMPT_GROWTH_MAX, n + one))));
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
         last = server + ": " + words(e, detail);
@@ -186,19 +196,17 @@ public final class JoinCall {
     }
   }
 
-  private JoinReply ask(String server) {
+  private JoinReply ask(String server, long seconds) {
     long left = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     ManagedChannel channel =
-        Channels.builder(server)
-            .sslContext(trust())
-            .overrideAuthority(ServerNames.ofRole(Role.METADATA))
-            .build();
+        Channels.builder(server, ServerNames.ofRole(Role.METADATA)).sslContext(trust()).build();
+
     try {
       return ClientCalls.blockingUnaryCall(
           channel,
           method,
           CallOptions.DEFAULT.withDeadlineAfter(
-              Math.min(left, TimeUnit.SECONDS.toMillis(ATTEMPT_SECONDS)), TimeUnit.MILLISECONDS),
+              Math.min(left, TimeUnit.SECONDS.toMillis(seconds)), TimeUnit.MILLISECONDS),
           request);
     } finally {
       channel.shutdownNow();

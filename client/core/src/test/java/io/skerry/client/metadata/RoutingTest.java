@@ -215,6 +215,16 @@ final class RoutingTest {
   }
 
   @Test
+  void aNameWithoutAnAddressIsNamed() {
+    String nowhere = "no..name:9400"; // no DNS is waited for
+    try (Skerry skerry = Skerry.connect(config(nowhere).withCallTimeout(Duration.ofSeconds(2)))) {
+      String said =
+          assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a")).getMessage();
+      assertTrue(said.endsWith(nowhere + ": the DNS tells no address."), said);
+    }
+  }
+
+  @Test
   void p8AChangeThatMayHaveBeenMadeIsNotCalledUnavailable() throws Exception {
     ClientConfig config = config(server.address()).withCallTimeout(Duration.ofSeconds(5));
     try (Skerry skerry = Skerry.connect(config)) {

@@ -1,9 +1,9 @@
 package io.skerry.worker.heartbeat;
 
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.proto.rpc.ErrorDetail;
@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.Dialling;
 import io.skerry.proto.servers.HeartbeatChannels;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
@@ -67,14 +68,15 @@ final class LeaderCalls implements AutoCloseable {
         channels.computeIfAbsent(
             address,
             target ->
-                HeartbeatChannels.watched(NettyChannelBuilder.forTarget(target))
+                HeartbeatChannels.watched(Dialling.to(target, ServerNames.ofRole(Role.METADATA)))
                     .sslContext(tls)
-                    .overrideAuthority(ServerNames.ofRole(Role.METADATA))
                     .directExecutor()
                     .disableRetry()
                     .build());
     // Heartbeats have a pace of their own; gRPC's pause between attempts grows to minutes.
-    channel.resetConnectBackoff();
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.resetConnectBackoff();
+    }
     return channel;
   }
 

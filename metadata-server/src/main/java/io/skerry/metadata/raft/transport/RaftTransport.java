@@ -11,11 +11,11 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.metadata.raft.lease.LeaseBook;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.servers.Dialling;
 import io.skerry.proto.servers.HeartbeatChannels;
 import io.skerry.proto.types.Role;
 import java.io.UncheckedIOException;
@@ -167,9 +167,8 @@ public final class RaftTransport implements AutoCloseable {
     }
     ManagedChannel channel =
         HeartbeatChannels.watched(
-                NettyChannelBuilder.forAddress(endpoint.getIp(), endpoint.getPort()))
+                Dialling.to(endpoint.toString(), ServerNames.ofRole(Role.METADATA)))
             .sslContext(tls)
-            .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .directExecutor()
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
             .flowControlWindow(FLOW_WINDOW_BYTES)

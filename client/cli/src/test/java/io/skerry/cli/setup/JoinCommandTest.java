@@ -1,0 +1,24 @@
+package io.skerry.cli.setup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.proto.servers.HostPort;
+import java.net.SocketException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class JoinCommandTest {
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.2, 127.0.0.2",
+    "::1, ::1",
+    "localhost, localhost",
+    "node1, 0.0.0.0",
+    "203.0.113.77, 0.0.0.0",
+    "2001:db8::77, 0.0.0.0"
+  })
+  void aServerListensEverywhereUnlessItsAddressIsSurelyHere(String advertised, String bound)
+      throws SocketException {
+    assertEquals(new HostPort(bound, 9410), JoinCommand.listening(new HostPort(advertised, 9410)));
+  }
+}
