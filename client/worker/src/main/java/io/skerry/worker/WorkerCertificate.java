@@ -3,12 +3,11 @@ package io.skerry.worker;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Pem;
+import io.skerry.proto.security.SecretModes;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -16,12 +15,9 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
-import java.util.Set;
 
 /// The worker's certificate, read and compared with its configuration before anything is connected.
 final class WorkerCertificate {
-  private static final Set<PosixFilePermission> OF_OTHERS =
-      PosixFilePermissions.fromString("---rwxrwx");
 
   private WorkerCertificate() {}
 
@@ -52,7 +48,7 @@ final class WorkerCertificate {
 
   private static void refuseOpenToOthers(Path file) throws StartRefusedException {
     try {
-      if (Files.getPosixFilePermissions(file).stream().anyMatch(OF_OTHERS::contains)) {
+      if (SecretModes.openToOthers(file)) {
         throw new StartRefusedException(
             "key " + file + " may be read by others; run: chmod 600 " + file);
       }

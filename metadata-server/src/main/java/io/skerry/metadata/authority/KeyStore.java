@@ -1,6 +1,7 @@
 package io.skerry.metadata.authority;
 
 import io.skerry.proto.security.KeyStoreText;
+import io.skerry.proto.security.SecretModes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ public final class KeyStore {
     if (!Files.isRegularFile(file)) {
       throw new IOException("master key file " + file + " is missing");
     }
-    if (SecretFiles.openToOthers(file)) {
+    if (SecretModes.openToOthers(file)) {
       throw new IOException(
           "master key file " + file + " may be read by others; run: chmod 600 " + file);
     }

@@ -35,12 +35,4 @@ public final class SecretFiles {
       }
     }
   }
-
-  /// Whether anybody but the owner may read or write the file.
-  public static boolean openToOthers(Path file) throws IOException {
-    return !OWNER_ONLY.containsAll(
-        Files.getPosixFilePermissions(file).stream()
-            .filter(permission -> permission != PosixFilePermission.OWNER_EXECUTE)
-            .toList());
-  }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.proto.security.KeyStoreText;
 import io.skerry.proto.security.Pem;
+import io.skerry.proto.security.SecretModes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -154,7 +155,7 @@ final class TransitKey implements MasterKey {
   private String token() {
     Path file = Path.of(entry.tokenFile());
     try {
-      if (SecretFiles.openToOthers(file)) {
+      if (SecretModes.openToOthers(file)) {
         throw new IOException("may be read by others; run: chmod 600 " + file);
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();

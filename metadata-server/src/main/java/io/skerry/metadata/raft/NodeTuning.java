@@ -31,6 +31,7 @@ public final class NodeTuning {
   /// Fetching a large state over a long line takes hours.
   private static final int INSTALL_MILLIS = 12 * 60 * 60 * 1_000;
 
+  private static final int PROCESSORS_MAX = 16;
   private static final int RPC_THREADS = 6;
   private static final int DISRUPTOR_EVENTS = 2_048;
   private static final int INFLIGHT_MESSAGES_MAX = 32;
@@ -50,6 +51,13 @@ public final class NodeTuning {
   /// again and again: half a gibibyte for each block. The step must not be larger than a block, or
   /// more is sent than was asked for.
   public static void prepareProcess() {
+    // Several pools of JRaft and gRPC have a thread or two for each processor, and fill up at rest.
+    if (Runtime.getRuntime().availableProcessors() > PROCESSORS_MAX) {
+      System.getProperties()
+          .putIfAbsent("jraft.available_processors", Integer.toString(PROCESSORS_MAX));
+      System.getProperties()
+          .putIfAbsent("io.netty.availableProcessors", Integer.toString(PROCESSORS_MAX));
+    }
     System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
     if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
       throw new IllegalStateException("JRaft was used before it was set up");

@@ -23,12 +23,21 @@ final class Foundings {
 
   boolean has(int group) {
     boolean founded = Files.exists(note(group));
-    if (founded && !Files.exists(config.data().resolve("group-" + group))) {
+    if (founded && !Files.exists(data(group))) {
       LOG.atWarn()
           .addKeyValue("group", group)
           .log("its data is gone; waits for another metadata server, else restore a backup");
     }
     return founded;
+  }
+
+  /// @throws Refusal if a group that is still to be founded could not be noted
+  void requireNotes(int group) throws Refusal {
+    Path folder = note(group).toAbsolutePath().resolveSibling("");
+    if (!Files.exists(data(group)) && !Files.exists(note(group)) && !Files.isWritable(folder)) {
+      throw new Refusal(
+          folder + " must be writable: a sole server notes there what it has founded");
+    }
   }
 
   /// Notes the group once its log has an entry, which says who votes.
@@ -56,7 +65,11 @@ final class Foundings {
   }
 
   private Path note(int group) {
-    String name = "founded-%s-%d-%d".formatted(config.cluster(), config.incarnation(), group);
+    String name = "founded-%s-%s-%s".formatted(config.cluster(), config.incarnation(), group);
     return config.tls().certificate().resolveSibling(name);
+  }
+
+  private Path data(int group) {
+    return config.data().resolve("group-" + group);
   }
 }

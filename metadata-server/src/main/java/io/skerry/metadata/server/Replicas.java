@@ -50,6 +50,9 @@ final class Replicas {
   /// @param opened told of what is to be closed, as soon as anything runs
   /// @throws Refusal if the data of a group cannot be served
   Started start(InstantSource clock, Consumer<Groups> opened) throws Refusal {
+    if (firstVoters(MetadataGroup.usual(0)).size() == 1) {
+      new Foundings(config).requireNotes(0);
+    }
     try {
       GroupReplica root = open(MetadataGroup.usual(0));
       RootDirectory directory = new RootDirectory(root, clock);

@@ -1,10 +1,10 @@
 package io.skerry.metadata.server;
 
 import io.skerry.metadata.authority.KeyStore;
-import io.skerry.metadata.authority.SecretFiles;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Pem;
+import io.skerry.proto.security.SecretModes;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +67,7 @@ final class ServerIdentity {
 
   private static PrivateKey key(Path file) throws Refusal {
     try {
-      if (SecretFiles.openToOthers(file)) {
+      if (SecretModes.openToOthers(file)) {
         throw new Refusal("key file " + file + " may be read by others; run: chmod 600 " + file);
       }
       return Pem.privateKey(Files.readString(file, StandardCharsets.ISO_8859_1));

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /// Loads RocksDB's native code without leaving it behind: the loader of the library itself keeps a
 /// copy in the temporary directory that stays there when the process is killed.
@@ -20,13 +21,28 @@ public final class NativeLibrary {
   private static final class Loaded {
     static {
       try {
-        extractAndLoad();
+        if (installed()) {
+          RocksDB.loadLibrary();
+        } else {
+          extractAndLoad();
+        }
       } catch (IOException e) {
         throw new UncheckedIOException("RocksDB's native code cannot be unpacked", e);
       }
     }
 
     static void touch() {}
+
+    /// Whether the distribution's was loaded, which needs no folder that can be written.
+    @SuppressWarnings("restricted") // native access is enabled for RocksDB
+    private static boolean installed() {
+      try {
+        System.loadLibrary(Environment.getJniLibraryName("rocksdb"));
+        return true;
+      } catch (UnsatisfiedLinkError e) {
+        return false;
+      }
+    }
 
     private static void extractAndLoad() throws IOException {
       Path directory = Files.createTempDirectory("skerry-native-");

@@ -3,6 +3,7 @@ package io.skerry.storage.server;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Pem;
+import io.skerry.proto.security.SecretModes;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.IOException;
@@ -10,8 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -24,12 +23,9 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /// Loads the node's certificate and refuses one with which nobody would talk to it.
 final class NodeCertificate {
-  private static final Set<PosixFilePermission> OF_OTHERS =
-      PosixFilePermissions.fromString("---rwxrwx");
 
   private NodeCertificate() {}
 
@@ -69,7 +65,7 @@ final class NodeCertificate {
 
   private static void refuseOpenToOthers(Path file) throws StartRefusedException {
     try {
-      if (Files.getPosixFilePermissions(file).stream().anyMatch(OF_OTHERS::contains)) {
+      if (SecretModes.openToOthers(file)) {
         throw new StartRefusedException(
             "key " + file + " may be read by others; run: chmod 600 " + file);
       }
