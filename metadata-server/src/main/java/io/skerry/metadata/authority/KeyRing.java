@@ -102,6 +102,11 @@ public final class KeyRing {
         missing -> Macs.deriveNodeKey(macSecret(mac), purpose, node));
   }
 
+  /// The key with which a group signs how far it has come; no node gets it.
+  public byte[] markKey(Secret mac, int group) {
+    return nodeKey(mac, "mark", group);
+  }
+
   /// The key with which metadata servers sign and check read handles; no node gets it.
   public byte[] readHandleKey(Secret mac) {
     byte[] purpose = "skerry-read-handle-key-v1".getBytes(StandardCharsets.UTF_8);

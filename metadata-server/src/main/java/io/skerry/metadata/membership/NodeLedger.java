@@ -30,6 +30,8 @@ public final class NodeLedger {
   private final Map<String, Report> voterReports = new ConcurrentHashMap<>();
   private final Map<String, Told> reaches = new ConcurrentHashMap<>();
   private final Set<String> stopped = ConcurrentHashMap.newKeySet();
+  private final Twins twins = new Twins(System::nanoTime);
+  private final NodeProbes probes = new NodeProbes(System::nanoTime);
   private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
   private final Duration lease;
@@ -107,6 +109,7 @@ public final class NodeLedger {
     voterReports.clear();
     reaches.clear();
     stopped.clear();
+    probes.clear();
     beginNanos = System.nanoTime();
     lastNewNodeNanos = beginNanos;
     term = newTerm;
@@ -151,6 +154,14 @@ public final class NodeLedger {
           voterHeard(peer.address());
         });
     return known.isPresent();
+  }
+
+  public Twins twins() {
+    return twins;
+  }
+
+  public NodeProbes probes() {
+    return probes;
   }
 
   LineSurvey lines() {

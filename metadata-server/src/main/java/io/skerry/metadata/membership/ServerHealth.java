@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What is wrong with the machines of the servers: disks, clocks and certificates.
+/// What is wrong with the machines of the servers: disks, clocks, certificates, ports, clones.
 final class ServerHealth {
   /// Months after the next certificate should have come.
   private static final Duration SOON = Duration.ofDays(30);
@@ -28,6 +28,7 @@ final class ServerHealth {
 
   void addProblems(List<Node> nodes, List<HealthCheck.Problem> problems) {
     List<NodeLedger.Voter> voters = ledger.voters();
+    problems.addAll(ledger.twins().problems());
     long right = LeaderFitness.rightMillis(voters);
     for (NodeLedger.Voter voter : voters) {
       Optional<NodeLedger.Report> report = voter.report().filter(known -> voter.up());
@@ -46,6 +47,7 @@ final class ServerHealth {
         String subject =
             (node.role() == io.skerry.proto.types.Role.WORKER ? "worker " : "storage node ")
                 + node.name();
+        ledger.probes().problem(node).ifPresent(problems::add);
         addLostDisks(subject, report.get().lostDisks(), problems);
         addListDamage(subject, node.name(), report.get().damage(), problems);
         String doing = "it serves on, since rights go by the leader's time; it may not start again";
@@ -77,8 +79,8 @@ final class ServerHealth {
               "its disk has lost something: " + damage,
               "it does not lead while another one can",
               "stop it, move the whole directory of that group away and start it again: it then"
-                  + " takes the state from the others. See what the disk says of itself"
-                  + " (smartctl)"));
+                  + " takes the state from the others, which must all be up. See what the disk"
+                  + " says of itself (smartctl)"));
     }
   }
 

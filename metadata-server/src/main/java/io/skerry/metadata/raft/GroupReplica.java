@@ -276,6 +276,11 @@ public final class GroupReplica implements AutoCloseable {
     return reads.recent(loop.term(), age);
   }
 
+  /// A linearizable view that rests on no clock: a majority is asked.
+  public CompletableFuture<View> confirmedView() {
+    return reads.linearizable(/* leading= */ 0);
+  }
+
   /// The rows as they are here, possibly behind. The caller closes the view.
   public View appliedView() {
     return reads.applied();

@@ -125,6 +125,12 @@ public final class GroupCalls {
     return await(later(replica, query, walkers), replica);
   }
 
+  /// How far the group is, as a majority confirms. Only on a thread that may wait.
+  long confirmedIndex(GroupReplica replica) {
+    MayWait.here();
+    return await(replica.confirmedView().thenApply(view -> answer(view, View::index)), replica);
+  }
+
   private static <R> CompletableFuture<R> later(
       GroupReplica replica, Query<R> query, Executor threads) {
     return replica.linearizableView().thenApplyAsync(view -> answer(view, query), threads);

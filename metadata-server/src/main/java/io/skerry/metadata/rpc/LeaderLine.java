@@ -19,6 +19,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ public final class LeaderLine implements ServerReports.Line {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLine.class);
   private static final long PATIENCE_MILLIS = 2_000;
 
+  private final long process = new SecureRandom().nextLong();
   private final Self self;
   private final Function<String, Channel> channels;
   private final CertificateRenewal certificate;
@@ -103,6 +105,7 @@ public final class LeaderLine implements ServerReports.Line {
   private HeartbeatRequest request(ServerReports.Report report) {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.supported())
+        .setProcess(process)
         .setCluster(self.cluster())
         .setName(self.node())
         .setRole(Role.METADATA.word())

@@ -6,33 +6,32 @@ import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.ConfirmTasks;
 import io.skerry.metadata.command.RegisterNode;
 import io.skerry.metadata.command.SetNodeState;
 import io.skerry.metadata.membership.Convergences;
 import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.NodeProbes;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.proto.rpc.DigestQuestion;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
+import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.Revocation;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,33 +44,29 @@ public final class MembershipHandlers
   /// the leader's time; but who starts it is there to set the clock.
   private static final Duration SKEW_MAX = Duration.ofSeconds(30);
 
-  private static final int REPORTS_MAX = 4_096;
   private static final int LINE_CHARS_MAX = 2_000;
 
-  /// While there is more to do than fits into one answer.
-  private static final int NEXT_MILLIS_BUSY = 100;
-
   private final Access access;
-  private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
   private final Grants grants;
   private final Leader leader;
   private final PeerCalls peers;
   private final ServerCertificates certificates;
-  private final DamageReports damage;
-  private final Instructions instructions;
+  private final GroupHeartbeats groups;
 
   /// What the leader of group 0 tells nodes about itself.
   ///
   /// @param convergences of the data groups, each with its own leader
+  /// @param setBack told why the data of this server is known to be older than it once was
   public record Leader(
       String cluster,
       long incarnation,
       NodeLedger ledger,
       Peers peers,
       Duration nodeLease,
-      Convergences convergences) {}
+      Convergences convergences,
+      Consumer<String> setBack) {}
 
   public MembershipHandlers(
       Access access,
@@ -81,16 +76,13 @@ public final class MembershipHandlers
       Grants grants,
       Leader leader) {
     this.access = access;
-    this.calls = calls;
     this.mutations = mutations;
     this.keys = keys;
     this.grants = grants;
     this.leader = leader;
     this.peers = new PeerCalls(access, mutations, leader);
     this.certificates = new ServerCertificates(calls, keys);
-    this.damage = new DamageReports(calls, mutations);
-    this.instructions =
-        new Instructions(access, mutations, grants, leader.cluster(), leader.convergences());
+    this.groups = new GroupHeartbeats(access, calls, mutations, keys, grants, leader);
   }
 
   @Override
@@ -102,6 +94,10 @@ public final class MembershipHandlers
           PeerIdentity identity = Access.identity();
           checkIdentity(request, identity);
           GroupReplica root = access.root();
+          leader
+              .ledger()
+              .twins()
+              .heard(identity.principal(), request.getProcess(), Origin.address());
           Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
           boolean metadata = identity.role() == Role.METADATA;
           // A metadata server of this cluster may be the one that is right: it must be heard.
@@ -130,7 +126,11 @@ public final class MembershipHandlers
           }
           int node = note(root, request, identity.role(), space);
           leader.ledger().heard(node, report);
-          return certificates.with(root, request, identity, reply(node, identity.role()));
+          HeartbeatReply.Builder reply = reply(node, identity.role());
+          if (identity.role() == Role.STORAGE) {
+            probe(request).ifPresent(reply::setProbe);
+          }
+          return certificates.with(root, request, identity, reply.build());
         });
   }
 
@@ -254,7 +254,7 @@ public final class MembershipHandlers
     return Math.toIntExact(mutations.submitFree(root, Caller.SERVICE, command).id());
   }
 
-  private HeartbeatReply reply(int node, Role role) {
+  private HeartbeatReply.Builder reply(int node, Role role) {
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
             .setNode(node)
@@ -296,7 +296,25 @@ public final class MembershipHandlers
           .forEach(token -> reply.addRevokedTokens(token.id()));
       reply.setScrubPaused(access.paused(Job.SCRUB));
     }
-    return reply.build();
+    return reply;
+  }
+
+  /// Takes note of a storage node's last probe, and answers whom it shall try next.
+  private Optional<NodeAddress> probe(HeartbeatRequest request) {
+    NodeProbes probes = leader.ledger().probes();
+    if (request.hasProbed()) {
+      probes.told(
+          request.getName(), request.getProbed().getNode(), request.getProbed().getReached());
+    }
+    return probes
+        .next(request.getName(), access.rows().nodes())
+        .map(
+            it ->
+                NodeAddress.newBuilder()
+                    .setNode(it.id())
+                    .setName(it.name())
+                    .setAddress(it.address())
+                    .build());
   }
 
   /// Whether a capability may still live that was given before the revocation; no new one is given.
@@ -308,75 +326,6 @@ public final class MembershipHandlers
   @Override
   public void groupHeartbeat(
       GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> observer) {
-    Answers.send(
-        observer,
-        "GroupHeartbeat",
-        () -> {
-          GroupReplica replica = access.leader(request.getGroup());
-          access.refuseGone();
-          Node node = checkNode(request, Access.identity());
-          confirm(replica, node, request);
-          damage.take(replica, node, request);
-          List<DigestQuestion> questions =
-              leader
-                  .convergences()
-                  .group(replica.group())
-                  .map(it -> DigestMessages.exchange(it, node.id(), request))
-                  .orElse(List.of());
-          GroupHeartbeatReply reply =
-              calls.readApplied(replica, view -> instructions.of(view, replica, node));
-          return questions.isEmpty() ? reply : with(questions, reply);
-        });
-  }
-
-  private static GroupHeartbeatReply with(
-      List<DigestQuestion> questions, GroupHeartbeatReply reply) {
-    boolean searching = !questions.stream().allMatch(DigestQuestion::getWhole);
-    return reply.toBuilder()
-        .addAllQuestions(questions)
-        .setNextMillis(searching ? NEXT_MILLIS_BUSY : reply.getNextMillis())
-        .build();
-  }
-
-  private Node checkNode(GroupHeartbeatRequest request, PeerIdentity identity) {
-    if (request.getIncarnation() != leader.incarnation()) {
-      throw new Failure(ErrorCode.WRONG_CLUSTER, "this is incarnation " + leader.incarnation());
-    }
-    return access
-        .find(rows -> rows.node(request.getNode()))
-        .filter(node -> node.role() == Role.STORAGE && identity.role() == Role.STORAGE)
-        .filter(node -> node.name().equals(identity.name()))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    ErrorCode.ROLE_REFUSED,
-                    identity.principal() + " is not node " + request.getNode()));
-  }
-
-  private void confirm(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
-    int reports = request.getDeletedCount() + request.getFetchedCount();
-    if (reports > REPORTS_MAX || request.getFailedCount() > REPORTS_MAX) {
-      throw Translation.invalid("a heartbeat reports at most " + REPORTS_MAX + " tasks");
-    }
-    if (request.getFailedCount() > 0) {
-      LOG.atWarn()
-          .addKeyValue("node", node.name())
-          .addKeyValue("failed", request.getFailedCount())
-          .addKeyValue("first", request.getFailed(0).getReason())
-          .log("node could not do its tasks");
-    }
-    if (reports > 0) {
-      List<ChunkReceipt> fetched =
-          grants.verified(request.getFetchedList(), access.rows()).stream()
-              .filter(receipt -> receipt.node() == node.id())
-              .toList();
-      mutations.submitFree(
-          replica,
-          Caller.SERVICE,
-          new ConfirmTasks(
-              node.id(),
-              request.getDeletedList().stream().map(Translation::chunk).toList(),
-              fetched));
-    }
+    Answers.send(observer, "GroupHeartbeat", () -> groups.answer(request));
   }
 }

@@ -18,7 +18,7 @@ final class DataLock implements AutoCloseable {
 
   /// All that a metadata server keeps here; file systems of their own have lost+found.
   private static final Pattern OWN =
-      Pattern.compile("server\\.lock|removed|group-\\d+|lost\\+found");
+      Pattern.compile("server\\.lock|removed|set-back|group-\\d+|lost\\+found");
 
   private final FileChannel channel;
 

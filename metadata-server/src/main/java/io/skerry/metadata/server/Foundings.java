@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /// Remembers which groups this server has founded all by itself. Without its data it would elect
 /// itself and found them a second time, beside the servers that have joined since. So the notes lie
-/// with its identity, which outlives the data.
+/// with its identity, which outlives the data, as does one that it has ever had any.
 final class Foundings {
   private static final Logger LOG = LoggerFactory.getLogger(Foundings.class);
 
@@ -31,6 +32,32 @@ final class Foundings {
     return founded;
   }
 
+  /// @throws Refusal if the server has run before and finds nothing of that: it would vote as if it
+  ///   had promised nothing
+  void requireData() throws Refusal {
+    if (Files.exists(started()) && empty(config.data())) {
+      throw new Refusal(
+          ("data directory %s is empty, though this server has run before (%s): mount its volume."
+                  + " If that is lost: skerry node remove %s --lost and join under a new name, or"
+                  + " without a majority restore a backup")
+              .formatted(config.data(), started(), config.node()));
+    }
+  }
+
+  private static boolean empty(Path directory) {
+    try {
+      return Directories.list(directory).stream().allMatch(entry -> entry.endsWith("lost+found"));
+    } catch (IOException e) {
+      return Files.notExists(directory); // else its lock says what is wrong
+    }
+  }
+
+  void noteStart() {
+    if (!Files.exists(started())) {
+      write(started(), "This server has data and must not start without it.");
+    }
+  }
+
   /// @throws Refusal if a group that is still to be founded could not be noted
   void requireNotes(int group) throws Refusal {
     Path folder = note(group).toAbsolutePath().resolveSibling("");
@@ -46,27 +73,36 @@ final class Foundings {
     replica.onApplied(
         index -> {
           if (index > 0 && !noted.getAndSet(true)) {
-            write(replica.group());
+            write(
+                note(replica.group()),
+                "This server has founded that group and must not do so again.");
           }
         });
   }
 
-  private void write(int group) {
+  private static void write(Path note, String line) {
     try {
       Files.writeString(
-          note(group),
-          "This server has founded that group and must not do so again.\n",
+          note,
+          line + '\n',
           StandardOpenOption.CREATE,
           StandardOpenOption.WRITE,
           StandardOpenOption.SYNC);
     } catch (IOException e) {
-      LOG.atWarn().addKeyValue("why", e.toString()).log("founding not noted until the next start");
+      LOG.atWarn().addKeyValue("why", e.toString()).log("not noted until the next start");
     }
   }
 
   private Path note(int group) {
     String name = "founded-%s-%s-%s".formatted(config.cluster(), config.incarnation(), group);
     return config.tls().certificate().resolveSibling(name);
+  }
+
+  private Path started() {
+    return config
+        .tls()
+        .certificate()
+        .resolveSibling("started-%s-%s".formatted(config.cluster(), config.incarnation()));
   }
 
   private Path data(int group) {

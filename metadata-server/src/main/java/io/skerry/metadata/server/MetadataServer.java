@@ -166,7 +166,7 @@ public final class MetadataServer implements AutoCloseable {
     Core core = new Core(access, calls, mutations, keys, grants);
     ClusterHandlers.Sight sight =
         new ClusterHandlers.Sight(voters, watch.ledger(), health, adoption);
-    keep(services).open(handlers(core, sight, leader(sight, watch.convergences())));
+    keep(services).open(handlers(core, sight, leader(sight, watch, fatal)));
     JoinHandlers join = new JoinHandlers(access, calls, mutations, keys, voters);
     List<ServerInterceptor> strangers = List.of(new LoadGate(CALLS_MAX), new Origin());
     keepServer(ports.join(config.joinListen(), strangers, join.bindService()));
@@ -217,6 +217,7 @@ public final class MetadataServer implements AutoCloseable {
     Ports.tryOut(config.listen());
     Ports.tryOut(config.joinListen());
     Ports.tryOut(config.statusListen());
+    new Foundings(config).requireData();
     keep(DataLock.take(config.data()));
     retirement.refuse();
   }
@@ -322,14 +323,16 @@ public final class MetadataServer implements AutoCloseable {
     return new Grants(keys, leaderClock, config.incarnation(), config.timing().capabilityMillis());
   }
 
-  private MembershipHandlers.Leader leader(ClusterHandlers.Sight sight, Convergences convergences) {
+  private MembershipHandlers.Leader leader(
+      ClusterHandlers.Sight sight, Watch watch, Consumer<Throwable> fatal) {
     return new MembershipHandlers.Leader(
         config.cluster(),
         config.incarnation(),
         sight.ledger(),
         sight.voters().peers(),
         Duration.ofMillis(config.timing().nodeLeaseMillis()),
-        convergences);
+        watch.convergences(),
+        why -> fatal.accept(retirement.setBack(why)));
   }
 
   private Voters voters(MutualTls tls, Peers peers) throws Refusal {

@@ -60,6 +60,7 @@ final class Replicas {
       opened.accept(groups);
       follow(groups, directory.current());
       root.onApplied(index -> followOrEnd(groups, directory.current()));
+      new Foundings(config).noteStart();
       return new Started(groups, directory);
     } catch (StoreRefusedException e) {
       throw disk.explained(e) instanceof Refusal full

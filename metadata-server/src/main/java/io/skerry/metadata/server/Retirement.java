@@ -1,27 +1,52 @@
 package io.skerry.metadata.server;
 
+import io.skerry.metadata.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The file `removed` among the data: this server was taken out of the cluster for good. It must
-/// not start again, since its groups go on without it.
+/// not start again, since its groups go on without it. Nor must one with the file `set-back`.
 final class Retirement {
   private static final String FILE = "removed";
 
   private final String node;
   private final Path file;
+  private final Path setBack;
 
   Retirement(MetadataConfig config) {
     this.node = config.node();
     this.file = config.data().resolve(FILE);
+    this.setBack = config.data().resolve("set-back");
   }
 
-  /// @throws Refusal if the server was taken out before
+  /// @throws Refusal if the server was taken out, or found to be set back, before
   void refuse() throws Refusal {
     if (Files.exists(file)) {
       throw line();
     }
+    if (Files.exists(setBack)) {
+      throw new Refusal(setBackLine("see " + setBack));
+    }
+  }
+
+  /// Writes down that the data is older than it once was. Else each start would add to the log,
+  /// until that no longer shows.
+  Refusal setBack(String proof) {
+    try {
+      Files.writeString(setBack, proof + '\n');
+      Directories.force(setBack);
+      return new Refusal(setBackLine(proof));
+    } catch (IOException e) {
+      return new Refusal(setBackLine(proof), e);
+    }
+  }
+
+  private static String setBackLine(String proof) {
+    return "the metadata was set back to an earlier time ("
+        + proof
+        + "): stop all metadata servers and give each its newest data directory, or go on with"
+        + " skerry backup salvage and restore";
   }
 
   /// Writes it down. A failure is harmless: the next start hears it again from the others.

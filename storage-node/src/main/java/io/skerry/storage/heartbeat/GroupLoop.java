@@ -35,6 +35,7 @@ final class GroupLoop implements AutoCloseable {
   private final MembershipView membership;
   private final TaskDesk desk;
   private final DigestDesk digests;
+  private final KeptMark mark;
   private final TaskResults results = new TaskResults();
   private final Pace pace = new Pace();
   private long newestIndex;
@@ -43,12 +44,13 @@ final class GroupLoop implements AutoCloseable {
   private long busyMillis = BEAT_MILLIS_MIN;
 
   GroupLoop(
-      int group, LeaderCalls leader, MembershipView membership, TaskDesk desk, DigestDesk digests) {
+      int group, LeaderCalls leader, MembershipView membership, TaskDesk desk, KeptMark mark) {
     this.group = group;
     this.leader = leader;
     this.membership = membership;
     this.desk = desk;
-    this.digests = digests;
+    this.digests = new DigestDesk(group, desk.store());
+    this.mark = mark;
   }
 
   void start() {
@@ -56,6 +58,7 @@ final class GroupLoop implements AutoCloseable {
   }
 
   private void run() {
+    mark.load();
     long millis = BEAT_MILLIS;
     while (pace.pause(millis)) {
       try {
@@ -90,6 +93,7 @@ final class GroupLoop implements AutoCloseable {
     if (current(member, reply)) {
       reply.getDeleteList().forEach(this::delete);
       reply.getFetchList().forEach(this::fetch);
+      mark.keep(reply.getMark());
     }
     long asked = reply.getNextMillis() == 0 ? BEAT_MILLIS : reply.getNextMillis();
     return Math.clamp(
@@ -110,6 +114,7 @@ final class GroupLoop implements AutoCloseable {
     GroupHeartbeatRequest.Builder request =
         GroupHeartbeatRequest.newBuilder()
             .setGroup(group)
+            .setMark(mark.get())
             .setNode(member.node())
             .setIncarnation(member.incarnation());
     carried.forEach(

@@ -3,6 +3,7 @@ package io.skerry.storage.heartbeat;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.transfer.PeerChannels;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,17 +19,20 @@ public final class GroupLoops implements AutoCloseable {
   private final KeptServers metadataServers;
   private final MembershipView membership;
   private final TaskDesk desk;
+  private final DataDirectory notes;
   private final Map<Integer, GroupLoop> loops = new ConcurrentHashMap<>();
 
   public GroupLoops(
       PeerChannels channels,
       KeptServers metadataServers,
       MembershipView membership,
-      TaskDesk desk) {
+      TaskDesk desk,
+      DataDirectory notes) {
     this.channels = channels;
     this.metadataServers = metadataServers;
     this.membership = membership;
     this.desk = desk;
+    this.notes = notes;
   }
 
   /// Begins and ends loops as the groups come and go.
@@ -41,7 +45,7 @@ public final class GroupLoops implements AutoCloseable {
                 new LeaderCalls(channels, metadataServers),
                 membership,
                 desk,
-                new DigestDesk(group, desk.store()));
+                new KeptMark(notes, group));
         loops.put(group, loop);
         loop.start();
         log.atInfo().addKeyValue("group", group).log("group-followed");

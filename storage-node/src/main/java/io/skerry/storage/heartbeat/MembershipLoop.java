@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
+import io.skerry.proto.rpc.ProbeResult;
 import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
@@ -18,6 +19,7 @@ import io.skerry.storage.codec.MembershipMessages;
 import io.skerry.storage.transfer.PeerChannels;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,9 +37,11 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
   private static final long BEAT_MILLIS = 1_000;
   private static final long STOP_MILLIS = 3_000;
 
+  private final long process = new SecureRandom().nextLong();
   private final NodeProfile profile;
   private final LeaderCalls leader;
   private final KeptServers servers;
+  private final PeerProbes probes;
   private final CertificateRenewal certificate;
   private final IncarnationMemory incarnations;
   private final Supplier<DiskReport> disks;
@@ -63,6 +67,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     this.profile = profile;
     this.leader = new LeaderCalls(channels, metadataServers);
     this.servers = metadataServers;
+    this.probes = new PeerProbes(channels, nanoClock);
     this.certificate = certificate;
     this.incarnations = incarnations;
     this.disks = disks;
@@ -121,12 +126,15 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
 
   private Membership beat(boolean stopping) throws IOException {
     DiskReport now = disks.get();
+    Optional<ProbeResult> probed = probes.result();
     long[] sentAt = new long[1];
     HeartbeatReply reply =
         leader.call(
             stub -> {
               sentAt[0] = nanoClock.getAsLong();
-              return stub.heartbeat(request(now, stopping));
+              HeartbeatRequest.Builder request = request(now, stopping);
+              probed.ifPresent(request::setProbed);
+              return stub.heartbeat(request.build());
             });
     if (reply.getIncarnation() < incarnations.newest()) {
       throw new IllegalStateException(
@@ -135,6 +143,9 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     incarnations.raise(reply.getIncarnation());
     servers.learn(reply.getServers());
     renew(reply.getCertificateChain());
+    if (reply.hasProbe() && !stopping) {
+      probes.begin(reply.getProbe());
+    }
     return MembershipMessages.membership(reply, sentAt[0]);
   }
 
@@ -148,9 +159,10 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     }
   }
 
-  private HeartbeatRequest request(DiskReport now, boolean stopping) {
+  private HeartbeatRequest.Builder request(DiskReport now, boolean stopping) {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.supported())
+        .setProcess(process)
         .setCluster(profile.cluster())
         .setName(profile.name())
         .setRole(Role.STORAGE.word())
@@ -166,8 +178,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
         .setCertificateEndsMillis(certificate.ends().toEpochMilli())
         .setCertificate(certificate.offer())
         .setStopping(stopping)
-        .setStarting(!first.isDone())
-        .build();
+        .setStarting(!first.isDone());
   }
 
   private void refused(StatusRuntimeException e) {

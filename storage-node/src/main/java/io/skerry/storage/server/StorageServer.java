@@ -102,7 +102,7 @@ public final class StorageServer implements AutoCloseable {
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
       membership = kept(membership(tls, leaders, metadata));
       TaskDesk desk = kept(desk(fetcher(peers, timer)));
-      GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk));
+      GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk, first));
       ChunkCalls calls = calls(workers, timer);
       scrubs = disks.directories().stream().map(disk -> kept(scrub(disk, calls))).toList();
       port =

@@ -14,6 +14,7 @@ import io.skerry.proto.types.Role;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -21,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -64,9 +67,9 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Name or address at which others reach a server (default: 127.0.0.1). Unless it is an"
-              + " IP address of this machine, the server listens on all of them.")
-  private String host = LOOPBACK;
+          "Name or address at which others reach a server (default: that from which it reaches the"
+              + " cluster). Unless it is an IP address of this machine, the server listens on all.")
+  private Optional<String> chosenHost = Optional.empty();
 
   @Option(
       names = "--port",
@@ -111,7 +114,7 @@ public final class JoinCommand implements Callable<Integer> {
     if (directory.isPresent() && Files.exists(shell.local(directory.get()).resolve("conf"))) {
       throw Failure.of(directory.get() + ": has a conf folder already");
     }
-    host = HostPort.bare(host);
+    chosenHost = chosenHost.map(HostPort::bare);
     if (Stream.of(chosenPort, joinPort, statusPort)
         .flatMap(Optional::stream)
         .anyMatch(port -> port < 1 || port > FoundingServers.PORT_MAX)) {
@@ -139,7 +142,7 @@ public final class JoinCommand implements Callable<Integer> {
 
   private JoinedIdentity ask(PendingKey pending, Duration timeout) throws IOException {
     try {
-      return JoinClient.join(token, pending.load(), List.of(host), timeout);
+      return JoinClient.join(token, pending.load(), chosenHost.stream().toList(), timeout);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw new SkerryException(
@@ -157,6 +160,7 @@ public final class JoinCommand implements Callable<Integer> {
     // identity.
     Path folder = shell.local(directory.orElse(identity.name()));
     int port = chosenPort.orElse(identity.founded().isPresent() ? METADATA_PORT : PORT);
+    String host = chosenHost.orElseGet(() -> toward(identity.metadataServers()));
     NodeFiles.Addresses addresses =
         new NodeFiles.Addresses(
             listening(new HostPort(host, port)).toString(),
@@ -173,7 +177,27 @@ public final class JoinCommand implements Callable<Integer> {
     }
     Path config = folder.resolve("conf").resolve(identity.role() + ".yaml");
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
+    if (!identity.role().equals(Role.WORKER.word())) {
+      shell.terminal().line("others must reach it at " + addresses.advertise());
+    }
     shell.terminal().line("start it: skerry server " + identity.role() + " --config " + config);
+  }
+
+  /// The address of this machine on its route to one of these servers; no packet is sent.
+  private static String toward(List<String> servers) {
+    List<InetAddress> own = new ArrayList<>();
+    for (String server : servers) {
+      try (DatagramSocket socket = new DatagramSocket()) {
+        socket.connect(HostPort.parse(server).socketAddress());
+        own.add(socket.getLocalAddress());
+      } catch (SocketException e) {
+        // The next one may have an address and a route.
+      }
+    }
+    return own.stream()
+        .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // one may be this very machine
+        .orElseThrow(() -> Failure.of("no route to " + servers + "; repeat this with --host"))
+        .getHostAddress();
   }
 
   /// Where a server listens that others reach at this address: there if that is surely this

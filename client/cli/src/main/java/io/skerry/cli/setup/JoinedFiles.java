@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 
 /// Adds identities to the user's configuration file.
 final class JoinedFiles {
@@ -26,5 +27,13 @@ final class JoinedFiles {
     Files.writeString(fresh, text);
     Files.move(
         fresh, file.path(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Optional<String> usual = file.defaultProfile().filter(it -> !it.equals(entry.cluster()));
+    if (usual.isPresent()) {
+      shell
+          .terminal()
+          .line(
+              "commands still go to %s: give --cluster %s, or change default in %s"
+                  .formatted(usual.get(), entry.cluster(), file.path()));
+    }
   }
 }

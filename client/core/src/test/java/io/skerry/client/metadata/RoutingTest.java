@@ -219,7 +219,7 @@ final class RoutingTest {
     String nowhere = "no..name:9400"; // no DNS is waited for
     try (Skerry skerry = Skerry.connect(config(nowhere).withCallTimeout(Duration.ofSeconds(2)))) {
       String said =
-          assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a")).getMessage();
+          assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a")).toString();
       assertTrue(said.endsWith(nowhere + ": the DNS tells no address."), said);
     }
   }

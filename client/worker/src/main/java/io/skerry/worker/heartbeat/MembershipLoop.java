@@ -13,6 +13,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class MembershipLoop implements AutoCloseable {
   private static final long BEAT_MILLIS = 1_000;
   private static final Duration STOP = Duration.ofSeconds(5);
 
+  private final long process = new SecureRandom().nextLong();
   private final WorkerProfile profile;
   private final LeaderCalls leader;
   private final KeptServers servers;
@@ -174,6 +176,7 @@ public final class MembershipLoop implements AutoCloseable {
   private HeartbeatRequest request(boolean stop) {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.supported())
+        .setProcess(process)
         .setCluster(profile.cluster())
         .setName(profile.name())
         .setRole(Role.WORKER.word())

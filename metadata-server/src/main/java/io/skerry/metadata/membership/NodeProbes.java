@@ -1,0 +1,106 @@
+package io.skerry.metadata.membership;
+
+import io.skerry.metadata.model.Node;
+import io.skerry.proto.types.Role;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Has storage nodes connect to each other now and then (ADR 0133). One behind a firewall, or with
+/// a wrong address, reports and fetches its copies as well as any, and nobody can read them.
+public final class NodeProbes {
+  private static final long REACHED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /// From one probe to the next until one succeeds, and before the first.
+  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+  /// How much longer a probe waits for another node than the last one's.
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /// They take longer than the lease of a node that has died.
+  private static final int MISSES = 3;
+
+  private final LongSupplier nanoClock;
+  private final Map<Integer, Probed> probed = new HashMap<>();
+
+  private static final class Probed {
+    private final String address;
+
+    /// Who has made the last probes, as far as they have failed.
+    private final Deque<String> missedBy = new ArrayDeque<>();
+
+    private String asked = "";
+    private boolean awaited;
+    private long dueNanos;
+
+    Probed(String address, long dueNanos) {
+      this.address = address;
+      this.dueNanos = dueNanos;
+    }
+  }
+
+  NodeProbes(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  /// Whom the node of this name shall probe now.
+  public synchronized Optional<Node> next(String prober, List<Node> nodes) {
+    long now = nanoClock.getAsLong();
+    for (Node node : nodes) {
+      Probed it = probed.get(node.id());
+      if (node.role() != Role.STORAGE || !node.up()) {
+        probed.remove(node.id());
+      } else if (it == null || !it.address.equals(node.address())) {
+        probed.put(node.id(), new Probed(node.address(), now + AGAIN_NANOS));
+      } else if (now - it.dueNanos >= (it.asked.equals(prober) ? TURN_NANOS : 0)
+          && !node.name().equals(prober)) {
+        it.asked = prober;
+        it.awaited = true;
+        it.dueNanos = now + AGAIN_NANOS;
+        return Optional.of(node);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Takes a result, if it was asked for.
+  public synchronized void told(String prober, int node, boolean reached) {
+    Probed it = probed.get(node);
+    if (it == null || !it.awaited || !it.asked.equals(prober)) {
+      return;
+    }
+    it.awaited = false;
+    if (reached) {
+      it.missedBy.clear();
+      it.dueNanos = nanoClock.getAsLong() + REACHED_NANOS;
+      return;
+    }
+    it.missedBy.add(prober);
+    if (it.missedBy.size() > MISSES) {
+      it.missedBy.remove();
+    }
+  }
+
+  synchronized Optional<HealthCheck.Problem> problem(Node node) {
+    return Optional.ofNullable(probed.get(node.id()))
+        .filter(it -> it.missedBy.size() == MISSES)
+        .map(
+            it ->
+                new HealthCheck.Problem(
+                    "storage node " + node.name(),
+                    "it reports, but %s cannot connect to it at %s"
+                        .formatted(String.join(", ", new TreeSet<>(it.missedBy)), it.address),
+                    "its copies count all the same, so drain no other node",
+                    "open that port, or set advertise and listen right in its storage.yaml"));
+  }
+
+  synchronized void clear() {
+    probed.clear();
+  }
+}

@@ -1,0 +1,60 @@
+package io.skerry.storage.heartbeat;
+
+import io.grpc.ConnectivityState;
+import io.skerry.proto.rpc.NodeAddress;
+import io.skerry.proto.rpc.ProbeResult;
+import io.skerry.proto.security.ServerNames;
+import io.skerry.proto.types.Role;
+import io.skerry.storage.transfer.PeerChannels;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Tries whether other storage nodes take a connection, as the leader asks (ADR 0133). Nothing
+/// waits here: each heartbeat looks how far the handshakes are. It brings one probe at most and
+/// takes one result, which bounds them.
+final class PeerProbes {
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final PeerChannels channels;
+  private final LongSupplier nanoClock;
+  private final List<Probe> running = new ArrayList<>();
+
+  private record Probe(NodeAddress target, long begunNanos) {}
+
+  PeerProbes(PeerChannels channels, LongSupplier nanoClock) {
+    this.channels = channels;
+    this.nanoClock = nanoClock;
+  }
+
+  synchronized void begin(NodeAddress target) {
+    running.add(new Probe(target, nanoClock.getAsLong()));
+    var _ = connected(target);
+  }
+
+  /// Takes that of one which has ended.
+  synchronized Optional<ProbeResult> result() {
+    for (Probe probe : List.copyOf(running)) {
+      boolean reached = connected(probe.target());
+      if (reached || nanoClock.getAsLong() - probe.begunNanos() > PATIENCE_NANOS) {
+        running.remove(probe);
+        return Optional.of(
+            ProbeResult.newBuilder().setNode(probe.target().getNode()).setReached(reached).build());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean connected(NodeAddress target) {
+    try {
+      return channels
+              .channel(target.getAddress(), ServerNames.ofNode(Role.STORAGE, target.getName()))
+              .getState(/* requestConnection= */ true)
+          == ConnectivityState.READY;
+    } catch (IllegalArgumentException e) {
+      return false; // no address at all
+    }
+  }
+}
