@@ -50,6 +50,7 @@ public final class JoinCommand implements Callable<Integer> {
   private static final int SECONDS = 30;
   private static final int PORT = 9410;
   private static final int METADATA_PORT = 9400;
+  private static final int WORKER_STATUS_PORT = 9422;
   private static final String LOOPBACK = "127.0.0.1";
 
   @Parameters(
@@ -100,7 +101,8 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(
       names = "--status-port",
       paramLabel = "PORT",
-      description = "Its monitoring port on the loopback address (default: PORT+2).")
+      description =
+          "Its monitoring port on the loopback address (default: PORT+2; of a worker 9422).")
   private Optional<Integer> statusPort = Optional.empty();
 
   private final Shell shell;
@@ -159,13 +161,16 @@ public final class JoinCommand implements Callable<Integer> {
     // The token is used up by now: a missing --dir or an option too many must not lose the
     // identity.
     Path folder = shell.local(directory.orElse(identity.name()));
+    boolean worker = identity.role().equals(Role.WORKER.word());
     int port = chosenPort.orElse(identity.founded().isPresent() ? METADATA_PORT : PORT);
     String host = chosenHost.orElseGet(() -> toward(identity.metadataServers()));
     NodeFiles.Addresses addresses =
         new NodeFiles.Addresses(
             listening(new HostPort(host, port)).toString(),
             new HostPort(host, port).toString(),
-            LOOPBACK + ':' + statusPort.orElse(port + 2),
+            LOOPBACK
+                + ':'
+                + statusPort.orElse(worker && chosenPort.isEmpty() ? WORKER_STATUS_PORT : port + 2),
             new HostPort(host, joinPort.orElse(port + 1)).toString());
     Path key =
         masterKey
@@ -177,7 +182,7 @@ public final class JoinCommand implements Callable<Integer> {
     }
     Path config = folder.resolve("conf").resolve(identity.role() + ".yaml");
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
-    if (!identity.role().equals(Role.WORKER.word())) {
+    if (!worker) {
       shell.terminal().line("others must reach it at " + addresses.advertise());
     }
     shell.terminal().line("start it: skerry server " + identity.role() + " --config " + config);

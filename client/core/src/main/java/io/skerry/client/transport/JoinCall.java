@@ -126,12 +126,8 @@ public final class JoinCall {
       servers.addLast(server);
       try {
         // Each dead address of a name takes its time, so a second attempt gets more.
-        return verified(
-            ask(
-                server,
-                ATTEMPT_SECONDS
-                    * attempts.merge(
-                        server, 1, (n, one) -> Math.min(ATTEMPT_GROWTH_MAX, n + one))));
+        int attempt = attempts.merge(server, 1, Integer::sum);
+        return verified(ask(server, ATTEMPT_SECONDS * Math.min(ATTEMPT_GROWTH_MAX, attempt)));
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
         last = server + ": " + words(e, detail);
