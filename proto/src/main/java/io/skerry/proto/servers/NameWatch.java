@@ -103,7 +103,10 @@ final class NameWatch extends NameResolver.Factory {
         return to -> tell(to, found);
       }
       String words = "no address was found for " + target.host();
-      return to -> to.onError(Status.UNAVAILABLE.withDescription(words).withCause(failure));
+      return to -> {
+        first = true; // the channel drops its addresses, and needs even the same ones again
+        to.onError(Status.UNAVAILABLE.withDescription(words).withCause(failure));
+      };
     }
 
     private void answered(Consumer<Listener2> outcome) {
