@@ -46,7 +46,8 @@
     <!-- Options of Maven's Java, and of the others that live for a minute or so. Code is compiled in small pieces, which
          pays within seconds; memory comes in huge pages where Java knows them. -->
     <short.lived>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</short.lived>
-    <test.jvm>"-XX:VMOptionsFile=${short.lived}" -Xms512m -Xmx768m -XX:+UseParallelGC</test.jvm>
+    <test.heap>-Xms512m -Xmx768m</test.heap>
+    <test.jvm>"-XX:VMOptionsFile=${short.lived}" ${test.heap} -XX:+UseParallelGC</test.jvm>
 
     <!-- What RocksDB, Netty and JRaft need from a current JVM; shipped launchers use the same flags. What tests give to
          the common pool waits for servers: by default it has one thread on two cores, for all classes together. -->

@@ -18,6 +18,8 @@
 
   <properties>
     <class-path.phase>package</class-path.phase>
+    <!-- Raft groups share the process with simulations, and a full collection takes longer than an election. -->
+    <test.heap>-Xms2g -Xmx2g -Xmn256m -XX:MetaspaceSize=256m</test.heap>
   </properties>
 
   <dependencies>

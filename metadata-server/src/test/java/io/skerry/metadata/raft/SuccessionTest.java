@@ -99,13 +99,17 @@ final class SuccessionTest {
         .until(
             () -> {
               boolean pending = succession.pending();
-              cluster.isolate(follower, succession.silence().toSeconds() < 1);
+              cluster.isolate(follower, !longSilent(succession));
               return pending;
             });
 
     cluster.isolate(follower, true);
-    await().atMost(TestCluster.PATIENCE).until(() -> succession.silence().toSeconds() >= 1);
+    await().atMost(TestCluster.PATIENCE).until(() -> longSilent(succession));
     assertFalse(succession.pending());
     succession.await();
+  }
+
+  private static boolean longSilent(Succession succession) {
+    return succession.silence().toMillis() >= 2 * TestServer.ELECTION_MILLIS;
   }
 }

@@ -16,6 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// One metadata server as far as Raft is concerned: a port with mutual TLS and replicas behind it.
 final class TestServer {
+  /// Tests rely on a leader that stays, though their process stands still for some tenths of that.
+  static final int ELECTION_MILLIS = 1_500;
+
   private final Server port;
   private final RaftTransport transport;
   private final GroupReplica replica;
@@ -48,7 +51,7 @@ final class TestServer {
             .start();
     AtomicReference<Throwable> fatal = new AtomicReference<>();
     GroupSettings settings =
-        new GroupSettings(1, cluster, 7, directory, self, voters, 500, fatal::set)
+        new GroupSettings(1, cluster, 7, directory, self, voters, ELECTION_MILLIS, fatal::set)
             .withReserve(1 << 20, submission -> true);
     return new TestServer(port, transport, GroupReplica.start(settings, transport), fatal);
   }

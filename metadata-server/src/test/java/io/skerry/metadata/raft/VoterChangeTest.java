@@ -278,8 +278,8 @@ final class VoterChangeTest {
 
   private void founderDoesNotLead(String when) {
     await("it does not lead " + when)
-        .during(Duration.ofMillis(1_500)) // three election timeouts
-        .atMost(Duration.ofSeconds(10))
+        .during(Duration.ofMillis(3 * TestServer.ELECTION_MILLIS))
+        .atMost(PATIENCE)
         .until(() -> !replica(0).leading());
   }
 
@@ -371,8 +371,8 @@ final class VoterChangeTest {
         .until(() -> replicators.addReplicator(NodeTuning.peer(addresses.get(2))));
     await().atMost(PATIENCE).until(() -> has(2, "before"));
 
-    changeMembers(VoterChange.ADD_VOTER, 2);
-    assertEquals(3, replica(leader(0, 1)).members().size());
+    change(true, 2, 0, 1, 2);
+    assertEquals(3, replica(leader(0, 1, 2)).members().size());
   }
 
   private Node node(int server) {

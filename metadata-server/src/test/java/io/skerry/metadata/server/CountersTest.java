@@ -15,7 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("a full collection would cost the groups of other tests their leaders")
 class CountersTest {
   private static final Pattern BATCHES =
       Pattern.compile("skerry_commit_batches_total\\{group=\"0\"} ([0-9.E]+)");
