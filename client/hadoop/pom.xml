@@ -19,6 +19,8 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
+    <!-- That of Spark 3.5. -->
+    <hadoop.oldest>3.3.4</hadoop.oldest>
     <shade.skip>false</shade.skip>
     <shade.prefix>io.skerry.hadoop.shaded</shade.prefix>
   </properties>
@@ -192,6 +194,34 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>oldest-hadoop</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${shade.skip}</skip>
+              <outputDirectory>${project.build.directory}/oldest-hadoop</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-api</artifactId>
+                  <version>${hadoop.oldest}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.hadoop</groupId>
+                  <artifactId>hadoop-client-runtime</artifactId>
+                  <version>${hadoop.oldest}</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.hadoop.conf.Configuration;
-import org.apache.hadoop.fs.BulkDelete;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.FsStatus;
@@ -207,11 +206,6 @@ abstract sealed class ClusterFileSystem extends FileSystem implements IOStatisti
   @SuppressWarnings("rawtypes")
   public MultipartUploaderBuilder createMultipartUploader(Path path) {
     return new FileSystemMultipartUploaderBuilder(this, path);
-  }
-
-  @Override
-  public BulkDelete createBulkDelete(Path path) {
-    return new SkerryBulkDelete(this, makeQualified(path));
   }
 
   @Override

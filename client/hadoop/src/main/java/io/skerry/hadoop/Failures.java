@@ -4,6 +4,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
@@ -68,6 +69,11 @@ final class Failures {
               CAPABILITY_REFUSED ->
               new AccessControlException(line);
           case QUOTA_EXCEEDED -> new ClusterStorageCapacityExceededException(line);
+          // By its type engines tell a task that they have stopped from one that has failed.
+          case UNAVAILABLE, OUTCOME_UNKNOWN ->
+              Thread.currentThread().isInterrupted()
+                  ? new InterruptedIOException(line)
+                  : new PathIOException(failure.path(), line);
           case NOT_SUPPORTED -> throw new UnsupportedOperationException(line, failure);
           default -> new PathIOException(failure.path(), line);
         });

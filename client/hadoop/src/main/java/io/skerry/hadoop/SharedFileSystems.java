@@ -30,7 +30,8 @@ final class SharedFileSystems {
         return shared;
       }
     }
-    SkerryFileSystem made = new SkerryFileSystem();
+    SkerryFileSystem made =
+        BulkDeletingFileSystem.USABLE ? new BulkDeletingFileSystem() : new SkerryFileSystem();
     made.initialize(uri, configuration); // may wait for a cluster
     synchronized (IN_USE) {
       IN_USE.put(key, new WeakReference<>(made));

@@ -21,7 +21,12 @@ final class SkerryBulkDelete implements BulkDelete {
   private final ClusterFileSystem files;
   private final Path base;
 
-  SkerryBulkDelete(ClusterFileSystem files, Path base) {
+  /// Answers the interface itself, so that Java need not load it to verify the caller.
+  static BulkDelete of(ClusterFileSystem files, Path base) {
+    return new SkerryBulkDelete(files, base);
+  }
+
+  private SkerryBulkDelete(ClusterFileSystem files, Path base) {
     this.files = files;
     this.base = base;
   }

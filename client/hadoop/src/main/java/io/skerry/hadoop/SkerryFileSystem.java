@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.hadoop.fs.BlockLocation;
@@ -17,6 +19,7 @@ import org.apache.hadoop.fs.FileChecksum;
 import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.Options;
+import org.apache.hadoop.fs.Options.OpenFileOptions;
 import org.apache.hadoop.fs.ParentNotDirectoryException;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathFilter;
@@ -35,7 +38,17 @@ import org.jspecify.annotations.Nullable;
 /// A cluster as a file system of Hadoop, `skerry://CLUSTER/NAMESPACE/PATH`: names and contents of
 /// files. What was written is durable and visible when a stream is closed, or flushed by `hflush`
 /// or `hsync`.
-public final class SkerryFileSystem extends ClusterFileSystem {
+public sealed class SkerryFileSystem extends ClusterFileSystem permits BulkDeletingFileSystem {
+  /// Constants, which the compiler copies: Hadoop's own set of them is missing before 3.3.5.
+  private static final Set<String> OPEN_OPTIONS =
+      Set.of(
+          OpenFileOptions.FS_OPTION_OPENFILE_BUFFER_SIZE,
+          OpenFileOptions.FS_OPTION_OPENFILE_FOOTER_CACHE,
+          OpenFileOptions.FS_OPTION_OPENFILE_LENGTH,
+          OpenFileOptions.FS_OPTION_OPENFILE_READ_POLICY,
+          OpenFileOptions.FS_OPTION_OPENFILE_SPLIT_START,
+          OpenFileOptions.FS_OPTION_OPENFILE_SPLIT_END);
+
   private final AtomicBoolean toldOfCopies = new AtomicBoolean();
 
   @Override
@@ -53,9 +66,7 @@ public final class SkerryFileSystem extends ClusterFileSystem {
   protected CompletableFuture<FSDataInputStream> openFileWithOptions(
       Path path, OpenFileParameters parameters) throws IOException {
     AbstractFSBuilderImpl.rejectUnknownMandatoryKeys(
-        parameters.getMandatoryKeys(),
-        Options.OpenFileOptions.FS_OPTION_OPENFILE_STANDARD_OPTIONS,
-        "for " + path);
+        parameters.getMandatoryKeys(), OPEN_OPTIONS, "for " + path);
     ReadPolicy policy = ReadPolicy.of(parameters.getOptions());
     return LambdaUtils.eval(
         new CompletableFuture<>(),
@@ -94,9 +105,11 @@ public final class SkerryFileSystem extends ClusterFileSystem {
   }
 
   private FSDataOutputStream create(
-      Path path, FsPermission permission, boolean overwrite, boolean parents) throws IOException {
+      Path path, @Nullable FsPermission permission, boolean overwrite, boolean parents)
+      throws IOException {
     String file = writes(Operations.CREATE, path);
-    Content.Creation how = new Content.Creation(permission.toShort(), umask(), overwrite, parents);
+    int mode = Objects.requireNonNullElseGet(permission, FsPermission::getFileDefault).toShort();
+    Content.Creation how = new Content.Creation(mode, umask(), overwrite, parents);
     return cluster().content().create(file, how);
   }
 
@@ -194,9 +207,10 @@ public final class SkerryFileSystem extends ClusterFileSystem {
   }
 
   @Override
-  public boolean mkdirs(Path path, FsPermission permission) throws IOException {
+  public boolean mkdirs(Path path, @Nullable FsPermission permission) throws IOException {
     String directory = writes(Operations.MKDIRS, path);
-    cluster().names().makeDirectories(directory, permission.toShort(), umask());
+    int mode = Objects.requireNonNullElseGet(permission, FsPermission::getDirDefault).toShort();
+    cluster().names().makeDirectories(directory, mode, umask());
     return true;
   }
 

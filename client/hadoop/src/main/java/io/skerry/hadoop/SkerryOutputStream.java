@@ -15,7 +15,7 @@ import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsStore;
 
 /// The content of a file being written. `hflush` and `hsync` both commit: what was written is then
-/// durable, visible to others and counted in the size. `flush` does nothing.
+/// durable, visible to others and counted in the size. `flush` does nothing, after `close` either.
 final class SkerryOutputStream extends OutputStream
     implements Syncable, StreamCapabilities, IOStatisticsSource {
   /// Kept while this is open, so that its connection is not closed by the collector.
@@ -54,11 +54,6 @@ final class SkerryOutputStream extends OutputStream
     requireOpen();
     Failures.doing(() -> writer.write(bytes, offset, length));
     counters.incrementCounter(StreamStatisticNames.STREAM_WRITE_BYTES, length);
-  }
-
-  @Override
-  public void flush() throws IOException {
-    requireOpen();
   }
 
   @Override

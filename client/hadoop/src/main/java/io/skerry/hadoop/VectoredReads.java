@@ -6,8 +6,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
@@ -28,7 +28,7 @@ final class VectoredReads {
   private final FileReader reader;
   private final Executor executor;
 
-  /// Told how many bytes of ranges were read.
+  /// Told the bytes of ranges on the caller's thread, by which Spark counts the input of a task.
   private final LongConsumer bytesRead;
 
   VectoredReads(FileReader reader, Executor executor, LongConsumer bytesRead) {
@@ -44,19 +44,39 @@ final class VectoredReads {
   /// @throws IllegalArgumentException if two ranges overlap
   void start(List<? extends FileRange> ranges, IntFunction<ByteBuffer> allocate)
       throws EOFException {
-    List<? extends FileRange> sorted =
-        VectoredReadUtils.validateAndSortRanges(ranges, Optional.of(reader.size()));
+
     List<CombinedFileRange> together =
-        VectoredReadUtils.mergeSortedRanges(sorted, ALIGNMENT, GAP_MAX, TOGETHER_MAX);
+        VectoredReadUtils.mergeSortedRanges(sorted(ranges), ALIGNMENT, GAP_MAX, TOGETHER_MAX);
     for (CombinedFileRange one : together) {
       List<Wanted> wanted = new ArrayList<>(one.getUnderlying().size());
       for (FileRange range : one.getUnderlying()) {
         CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
         range.setData(result);
+        bytesRead.accept(range.getLength());
         wanted.add(new Wanted(range, allocate.apply(range.getLength()), result));
       }
       executor.execute(() -> read(one.getOffset(), one.getLength(), wanted));
     }
+  }
+
+  /// Hadoop's own check has another signature in nearly every version.
+  private List<FileRange> sorted(List<? extends FileRange> ranges) throws EOFException {
+    List<FileRange> sorted = new ArrayList<>(ranges);
+    sorted.sort(Comparator.comparingLong(FileRange::getOffset));
+    long end = 0;
+    for (FileRange range : sorted) {
+      if (range.getLength() < 0) {
+        throw new IllegalArgumentException(range + " has a negative length");
+      }
+      if (range.getOffset() < 0 || range.getOffset() > reader.size() - range.getLength()) {
+        throw new EOFException(range + " is not within " + reader.size() + " bytes");
+      }
+      if (range.getOffset() < end) {
+        throw new IllegalArgumentException(range + " overlaps the range before it");
+      }
+      end = range.getOffset() + range.getLength();
+    }
+    return sorted;
   }
 
   private void read(long position, int length, List<Wanted> wanted) {
@@ -71,7 +91,6 @@ final class VectoredReads {
         // Buffers of a pool may have more room than was asked for.
         ByteBuffer target = one.target();
         target.put(bytes, (int) (range.getOffset() - position), range.getLength()).flip();
-        bytesRead.accept(range.getLength());
         one.result().complete(target);
       }
     } catch (SkerryException e) {

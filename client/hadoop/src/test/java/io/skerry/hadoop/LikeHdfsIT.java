@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileContext;
+import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.MultipartUploader;
 import org.apache.hadoop.fs.PartHandle;
@@ -202,5 +205,43 @@ final class LikeHdfsIT {
     assertSame(first, SharedFileSystems.of(files.getUri(), new Configuration(configuration)));
     configuration.set("fs.skerry.root", "/demo");
     assertNotSame(first, SharedFileSystems.of(files.getUri(), configuration));
+  }
+
+  @Test
+  void permissionsMayBeLeftOutAndAClosedStreamFlushed() throws IOException {
+    Path file = new Path("/demo/careless/file");
+    files.mkdirs(file.getParent(), null);
+    FSDataOutputStream out = files.create(file, null, true, 4096, (short) 1, 1 << 20, null);
+    out.close();
+    new BufferedOutputStream(out).close();
+    assertEquals(0755, files.getFileStatus(file.getParent()).getPermission().toShort());
+    assertEquals(0644, files.getFileStatus(file).getPermission().toShort());
+  }
+
+  @Test
+  void anInterruptIsToldAsOne() {
+    Thread.currentThread().interrupt();
+    try {
+      assertThrows(InterruptedIOException.class, () -> files.mkdirs(new Path("/demo/interrupted")));
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // as Spark asks
+  void rangesCountForTheThreadThatAsksForThem() throws Exception {
+    Path file = new Path("/demo/counted-ranges");
+    try (FSDataOutputStream out = files.create(file)) {
+      out.write(new byte[1_000]);
+    }
+    var own = FileSystem.getStatistics("skerry", files.getClass()).getThreadStatistics();
+    long before = own.getBytesRead();
+    try (FSDataInputStream in = files.open(file)) {
+      FileRange range = FileRange.createFileRange(100, 700);
+      in.readVectored(List.of(range), ByteBuffer::allocate);
+      range.getData().get();
+    }
+    assertEquals(before + 700, own.getBytesRead());
   }
 }

@@ -1,8 +1,10 @@
 package io.skerry.hadoop;
 
 import io.skerry.example.WordCount;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -28,6 +30,10 @@ final class PlainClient {
       System.out.print(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     }
     System.out.println("success file: " + files.exists(new Path(folder, "out/_SUCCESS")));
+    // As PySpark finds methods.
+    System.out.println(
+        "bulk delete: "
+            + Stream.of(files.getClass().getMethods()).anyMatch(PlainClient::ownBulkDelete));
     System.out.println("native tls: " + nativeTls());
     files.delete(new Path(folder), true);
   }
@@ -37,5 +43,10 @@ final class PlainClient {
     return Class.forName("io.skerry.hadoop.shaded.io.netty.handler.ssl.OpenSsl")
         .getMethod("isAvailable")
         .invoke(null);
+  }
+
+  private static boolean ownBulkDelete(Method method) {
+    return method.getName().equals("createBulkDelete")
+        && method.getDeclaringClass() != FileSystem.class;
   }
 }

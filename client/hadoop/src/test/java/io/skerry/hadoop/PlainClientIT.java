@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
@@ -34,6 +35,8 @@ import org.apache.hadoop.tools.DistCp;
 import org.apache.hadoop.util.ToolRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The one jar, beside the jars of a plain Hadoop client and nothing else.
 final class PlainClientIT {
@@ -60,10 +63,17 @@ final class PlainClientIT {
           + TestCluster.config()
           + "</value></property>";
 
-  @Test
-  void aJobRunsWithTheOneJar(@TempDir Path folder) throws Exception {
+  /// Jars that take the place of Hadoop's client.
+  private Optional<Path> otherHadoop = Optional.empty();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aJobRunsWithTheOneJarOnTheNewestHadoopAndTheOldest(boolean newest, @TempDir Path folder)
+      throws Exception {
+    otherHadoop = newest ? Optional.empty() : Optional.of(SHADED.resolveSibling("oldest-hadoop"));
     assertEquals(
-        "be\t6000\nnot\t3000\nor\t3000\nto\t6000\nsuccess file: true\nnative tls: true\n",
+        "be\t6000\nnot\t3000\nor\t3000\nto\t6000\nsuccess file: true\n"
+            + "bulk delete: %s\nnative tls: true\n".formatted(newest),
         run(folder, CONFIGURED, Map.of(), PlainClient.class, FOLDER));
   }
 
@@ -141,7 +151,7 @@ final class PlainClientIT {
   /// Runs a program in a process of its own and answers what it said.
   ///
   /// @param properties more than every user of Hadoop has in his configuration
-  private static String run(
+  private String run(
       Path folder,
       String properties,
       Map<String, String> environment,
@@ -201,7 +211,7 @@ final class PlainClientIT {
     return conf;
   }
 
-  private static List<String> classPath(Path conf) {
+  private List<String> classPath(Path conf) {
     List<String> entries = new ArrayList<>(List.of(conf.toString(), SHADED.toString()));
     String all = System.getProperty("java.class.path");
     for (String entry : Pattern.compile(File.pathSeparator).splitAsStream(all).toList()) {
@@ -209,6 +219,10 @@ final class PlainClientIT {
       if (name.equals("test-classes") || PLAIN.stream().anyMatch(name::startsWith)) {
         entries.add(entry);
       }
+    }
+    if (otherHadoop.isPresent()) {
+      entries.removeIf(jar -> jar.contains("hadoop-client-"));
+      entries.add(otherHadoop.get() + File.separator + '*');
     }
     return entries;
   }
