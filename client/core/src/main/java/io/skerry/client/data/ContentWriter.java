@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a file's content, in order or from place to place. Two chunks are under way at most: one
 /// being filled, one waiting for receipts. An error sticks: what was committed before it stays,
@@ -32,7 +33,10 @@ public final class ContentWriter {
   private final List<NewChunk> stored = new ArrayList<>();
   private Optional<PendingChunk> filling = Optional.empty();
   private Optional<PendingChunk> waiting = Optional.empty();
-  private Optional<SkerryException> failure = Optional.empty();
+
+  /// Bare: noting it must need no memory.
+  private @Nullable Throwable failure;
+
   private long position;
   private boolean closed;
 
@@ -100,22 +104,16 @@ public final class ContentWriter {
   /// that appends.
   synchronized void write(long place, byte[] bytes, int offset, int length) throws SkerryException {
     usable();
-    try {
-      moveTo(place, length);
-      int at = offset;
-      int end = offset + length;
-      while (at < end) {
-        PendingChunk chunk = chunkWithRoom();
-        int taken = chunk.append(bytes, at, end - at);
-        at += taken;
-        written.add(position, position + taken);
-        position += taken;
-      }
-    } catch (SkerryException e) {
-      throw sticking(e);
-    } catch (InterruptedException e) {
-      throw sticking(Failures.interrupted(path, e));
-    }
+    sticking(
+        () -> {
+          moveTo(place, length);
+          for (int done = 0; done < length; ) {
+            int taken = chunkWithRoom().append(bytes, offset + done, length - done);
+            done += taken;
+            written.add(position, position + taken);
+            position += taken;
+          }
+        });
   }
 
   /// A commit brings no byte twice; what is written again waits for the first to be committed.
@@ -180,17 +178,16 @@ public final class ContentWriter {
   /// Others lack the memory of this chunk. Nothing is committed, and an outage costs nothing.
   private synchronized void storeIdle(PendingChunk chunk) {
     try {
-      boolean idle = chunk.memory().held() && chunk.memory().idle();
-      if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
-        pushFilling();
-        storeWaiting();
-      }
-    } catch (SkerryException e) {
-      fail(e);
-    } catch (InterruptedException e) {
-      fail(Failures.interrupted(path, e));
-    } catch (RuntimeException e) {
-      fail(Failures.internal(path, e));
+      sticking(
+          () -> {
+            boolean idle = chunk.memory().held() && chunk.memory().idle();
+            if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
+              pushFilling();
+              storeWaiting();
+            }
+          });
+    } catch (SkerryException | RuntimeException e) {
+      // The writer is told at its next call.
     }
   }
 
@@ -205,13 +202,7 @@ public final class ContentWriter {
     if (waiting.isPresent()) {
       PendingChunk chunk = waiting.get();
       waiting = Optional.empty();
-      try {
-        stored.add(chunk.settle());
-      } catch (RuntimeException | Error e) {
-        // The chunk is gone: a later commit would have a hole.
-        fail(Failures.internal(path, e));
-        throw e;
-      }
+      stored.add(chunk.settle());
     }
   }
 
@@ -230,16 +221,13 @@ public final class ContentWriter {
   /// The same; if something is committed the file gets these attributes with it.
   synchronized void sync(GivenAttributes given) throws SkerryException {
     usable();
-    try {
-      settleAll();
-      if (!stored.isEmpty() || commits.due()) {
-        commit(given);
-      }
-    } catch (SkerryException e) {
-      throw sticking(e);
-    } catch (InterruptedException e) {
-      throw sticking(Failures.interrupted(path, e));
-    }
+    sticking(
+        () -> {
+          settleAll();
+          if (!stored.isEmpty() || commits.due()) {
+            commit(given);
+          }
+        });
   }
 
   private void settleAll() throws SkerryException, InterruptedException {
@@ -264,15 +252,13 @@ public final class ContentWriter {
   /// Commits, then cuts the file or extends it by zeros.
   synchronized void truncate(long size) throws SkerryException {
     sync();
-    try {
-      commits.became(
-          ManyExtents.truncate(
-              size,
-              part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
-              () -> context.calls().size(hold.byNumber())));
-    } catch (SkerryException e) {
-      throw sticking(e);
-    }
+    sticking(
+        () ->
+            commits.became(
+                ManyExtents.truncate(
+                    size,
+                    part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
+                    () -> context.calls().size(hold.byNumber()))));
   }
 
   /// The size that the file has with what is not yet committed, as far as this writer knows. Not
@@ -297,29 +283,26 @@ public final class ContentWriter {
       return;
     }
     closed = true;
-    if (failure.isPresent()) {
-      discard();
-      throw Failures.repeated(failure.get());
-    }
     try {
-      settleAll();
-      Optional<Instant> mtime = options.mtime();
-      if (!stored.isEmpty() || commits.due()) {
-        commit(GivenAttributes.ofTimes(Optional.empty(), mtime));
-      } else if (mtime.isPresent()) {
-        commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
+      requireSound();
+      sticking(this::commitLast);
+    } finally {
+      if (failure != null) {
+        discard();
       }
-      hold.endUntold();
-      commits.supply().end();
-    } catch (SkerryException e) {
-      failure = Optional.of(e);
-      discard();
-      throw e;
-    } catch (InterruptedException e) {
-      SkerryException stopped = sticking(Failures.interrupted(path, e));
-      discard();
-      throw stopped;
     }
+  }
+
+  private void commitLast() throws SkerryException, InterruptedException {
+    settleAll();
+    Optional<Instant> mtime = options.mtime();
+    if (!stored.isEmpty() || commits.due()) {
+      commit(GivenAttributes.ofTimes(Optional.empty(), mtime));
+    } else if (mtime.isPresent()) {
+      commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
+    }
+    hold.endUntold();
+    commits.supply().end();
   }
 
   /// Ends without a commit: the content stays as it was last committed.
@@ -346,7 +329,7 @@ public final class ContentWriter {
     }
     if (!staysIfNew) {
       // While it is held here, the service can tell whether others hold it, too.
-      commits.removeIfNew(failure);
+      commits.removeIfNew(Optional.ofNullable(failure).map(this::told));
     }
     hold.endUntold();
   }
@@ -368,22 +351,43 @@ public final class ContentWriter {
   }
 
   synchronized void usable() throws SkerryException {
-    if (failure.isPresent()) {
-      throw Failures.repeated(failure.get());
-    }
+    requireSound();
     if (closed) {
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
     }
   }
 
-  private SkerryException sticking(SkerryException e) {
-    fail(e);
-    return e;
+  private void requireSound() throws SkerryException {
+    if (failure != null) {
+      throw Failures.repeated(told(failure));
+    }
   }
 
-  private void fail(SkerryException e) {
-    failure = Optional.of(e);
+  private SkerryException told(Throwable cause) {
+    return cause instanceof SkerryException e ? e : Failures.internal(path, cause);
+  }
+
+  private interface Step {
+    void run() throws SkerryException, InterruptedException;
+  }
+
+  /// Whatever ends a step early, a full heap too, leaves bytes out that a later commit would lack.
+  private void sticking(Step step) throws SkerryException {
+    try {
+      step.run();
+    } catch (InterruptedException e) {
+      SkerryException stopped = Failures.interrupted(path, e);
+      fail(stopped);
+      throw stopped;
+    } catch (SkerryException | RuntimeException | Error e) {
+      fail(e);
+      throw e;
+    }
+  }
+
+  private void fail(Throwable cause) {
+    failure = cause;
     abandonChunks(); // nothing is committed any more, and the caller may be long in closing
   }
 }

@@ -13,6 +13,7 @@ import io.skerry.client.played.PlayedCluster;
 import io.skerry.client.played.PlayedStorage.Mood;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,23 @@ final class CallersTest {
       assertTrue(why.contains("closed"), why);
 
       cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
+      assertArrayEquals(content, reader.stream().readAllBytes());
+    }
+  }
+
+  /// As for a heap that is full in the midst of a write.
+  @Test
+  void p3WhateverBreaksAWriteKeepsHalfOfItFromReplacingTheFile() throws Exception {
+    written().close();
+    FileWriter writer =
+        cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting());
+    Field inner = FileWriter.class.getDeclaredField("content");
+    inner.setAccessible(true);
+    ContentWriter unchecked = (ContentWriter) inner.get(writer);
+    assertThrows(RuntimeException.class, () -> unchecked.write(new byte[1 << 20], 0, 2 << 20));
+
+    assertThrows(IOException.class, writer::close);
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
       assertArrayEquals(content, reader.stream().readAllBytes());
     }
   }
