@@ -24,7 +24,8 @@ final class IdleSessions {
             new Channels(config.tls()),
             config.servers(),
             config.leaderHints(),
-            config.callTimeout());
+            config.callTimeout(),
+            Optional.empty());
     Callable<Object> open =
         () ->
             new MetadataCalls(router, new Sessions(router), Optional.empty())

@@ -49,7 +49,8 @@ public final class Skerry implements AutoCloseable {
     login = config.login();
     renewal = certificates(config).map(present -> new CertificateRenewal(channels, present));
     MetadataRouter router =
-        new MetadataRouter(channels, config.servers(), config.leaderHints(), config.callTimeout());
+        new MetadataRouter(
+            channels, config.servers(), config.leaderHints(), config.callTimeout(), renewal);
     boolean keeps = config.metadataCacheBytes() > 0;
     sessions = new Sessions(router, keeps);
     delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();

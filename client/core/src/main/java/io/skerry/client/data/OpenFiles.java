@@ -176,8 +176,8 @@ public final class OpenFiles implements AutoCloseable {
 
   private void tellAll() {
     try {
-      takeAllBack();
       tellEach();
+      takeAllBack();
     } catch (RuntimeException e) {
       unforeseen(e);
     } finally {
@@ -185,11 +185,10 @@ public final class OpenFiles implements AutoCloseable {
     }
   }
 
-  /// A fault of the program; what the timer's future would keep to itself is to be seen.
+  /// A fault of the program.
   private synchronized void unforeseen(RuntimeException e) {
     if (!ended) { // what is being closed refuses calls
-      Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
+      Timers.report(e);
     }
   }
 
@@ -222,7 +221,8 @@ public final class OpenFiles implements AutoCloseable {
 
   private void beginToTell(String namespace, List<Open> files, Set<Long> gone) {
     beingTold.add(namespace);
-    tellers.execute(
+    Timers.runSomehow(
+        tellers,
         () -> {
           try {
             tell(namespace, files, gone);

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.LeaderHints;
 import io.skerry.client.metadata.Verdict.Next;
+import io.skerry.client.transport.CertificateRenewal;
 import io.skerry.client.transport.Channels;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.DelegateReply;
@@ -39,13 +40,20 @@ public final class MetadataRouter {
   private final StandbyConnections standby;
   private final LeaderHints hints;
   private final Duration callTimeout;
+  private final Optional<CertificateRenewal> renewal;
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
 
   /// When a leader has answered last.
   private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
 
+  /// @param renewal of the certificate, if that is ever replaced
   public MetadataRouter(
-      Channels channels, List<String> servers, LeaderHints hints, Duration callTimeout) {
+      Channels channels,
+      List<String> servers,
+      LeaderHints hints,
+      Duration callTimeout,
+      Optional<CertificateRenewal> renewal) {
+    this.renewal = renewal;
     this.channels = channels;
     this.servers = new ToldServers(servers, hints);
     this.standby = new StandbyConnections(channels, this.servers);
@@ -59,13 +67,14 @@ public final class MetadataRouter {
 
   /// A deadline for one call of the user.
   public Deadline deadline() {
-    return Deadline.after(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
+    return CallClock.deadline(callTimeout, System::nanoTime);
   }
 
   <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {
     Search search = new Search(candidates(call.scope()));
     Pause pause = new Pause();
     boolean mayHaveRun = false;
+    int refusals = 0;
     int redirects = 0;
     while (true) {
       String server = search.next();
@@ -74,12 +83,7 @@ public final class MetadataRouter {
       long begun = System.nanoTime();
       try {
         R reply = attempt(server, call, ATTEMPT_MILLIS << search.silences(server));
-        remember(call.scope(), server);
-        heardNanos.put(call.scope(), System.nanoTime());
-        if (servers.stale()) {
-          refresh(server);
-        }
-        standby.answered();
+        answered(call.scope(), server);
         return reply;
       } catch (StatusRuntimeException e) {
         verdict = Verdict.of(e);
@@ -87,6 +91,9 @@ public final class MetadataRouter {
         search.noticed(server, Verdict.reason(e));
       }
       mayHaveRun |= verdict.mayHaveRun();
+      if (verdict.code() == ErrorCode.UNAUTHENTICATED && refusals++ == 0 && renewed(call)) {
+        continue;
+      }
       servers.learn(verdict.servers());
       search.failed(server, verdict);
       if (verdict.next() == Next.GIVE_UP) {
@@ -107,6 +114,19 @@ public final class MetadataRouter {
         pause.take(call.deadline(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
       }
     }
+  }
+
+  private void answered(String scope, String server) {
+    remember(scope, server);
+    heardNanos.put(scope, System.nanoTime());
+    if (servers.stale()) {
+      refresh(server);
+    }
+    standby.answered();
+  }
+
+  private boolean renewed(RoutedCall<?, ?> call) {
+    return renewal.isPresent() && renewal.get().hurry(call.deadline());
   }
 
   /// @param unexamined whether it is of a change whose earlier attempts the server has not looked

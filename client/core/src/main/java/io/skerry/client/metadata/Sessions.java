@@ -111,6 +111,10 @@ public final class Sessions implements AutoCloseable {
       }
       Session session =
           holding.isPresent() ? holding.get().session() : session(wanted.scope(), deadline);
+      // After a sleep: the outcome of a change in a session that is gone might never be known.
+      if (!session.trusted() && !confirmed(session, deadline)) {
+        continue;
+      }
       RequestId number = session.begin();
       RequestId id =
           holding.map(own -> number.toBuilder().setHolding(own.number()).build()).orElse(number);
@@ -185,22 +189,23 @@ public final class Sessions implements AutoCloseable {
   private void requireTrusted(HeldLocks.Use use) throws CallFailedException {
     Optional<Session> doubtful =
         use.holding().map(HeldLocks.Holding::session).filter(session -> !session.trusted());
-    if (doubtful.isPresent() && !confirmed(doubtful.get())) {
+    if (doubtful.isPresent() && !confirmed(doubtful.get(), router.deadline())) {
       use.lost();
       throw HeldLocks.lostFailure();
     }
   }
 
-  private boolean confirmed(Session session) throws CallFailedException {
+  private boolean confirmed(Session session, Deadline deadline) throws CallFailedException {
     if (session.over()) {
       return false;
     }
     try {
-      callRenew(session, router.deadline());
+      callRenew(session, deadline);
       return true;
     } catch (CallFailedException e) {
       if (e.code() != ErrorCode.SESSION_LOST) {
-        throw e;
+        // Whatever came of the renewal, the caller's own change was not sent.
+        throw new CallFailedException(e.code(), String.valueOf(e.getMessage()), false, e);
       }
       lost(session);
       return false;
@@ -275,7 +280,7 @@ public final class Sessions implements AutoCloseable {
 
   /// @param sinceNanos when the last renewal began: one that took long is followed at once
   private synchronized void keepAlive(Session session, long sinceNanos) {
-    if (closed) {
+    if (closed || session.over()) {
       return;
     }
     if (renewer.isEmpty()) {
@@ -283,7 +288,7 @@ public final class Sessions implements AutoCloseable {
     }
     long taken = TimeUnit.NANOSECONDS.toMillis(ElapsedTime.nanos() - sinceNanos);
     long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE - taken);
-    Runnable due = () -> renewals.execute(() -> renew(session));
+    Runnable due = () -> Timers.runSomehow(renewals, () -> renew(session));
     var unused = renewer.get().schedule(due, pause, TimeUnit.MILLISECONDS);
   }
 
@@ -300,13 +305,12 @@ public final class Sessions implements AutoCloseable {
       if (e.code() == ErrorCode.SESSION_LOST) {
         // The next mutation opens another one; chunks of this one are refused at their commit.
         lost(session);
-        return;
       }
     } catch (IllegalStateException e) {
       // The channels were closed while this was on its way.
-      return;
+    } finally {
+      keepAlive(session, begun);
     }
-    keepAlive(session, begun);
   }
 
   private void callRenew(Session session, Deadline deadline) throws CallFailedException {

@@ -1,5 +1,6 @@
 package io.skerry.client.transport;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -43,5 +44,20 @@ public final class Timers {
             });
     executor.allowCoreThreadTimeOut(true);
     return executor;
+  }
+
+  /// Has one of these threads run a task, or the caller if none can be started.
+  public static void runSomehow(Executor threads, Runnable task) {
+    try {
+      threads.execute(task);
+    } catch (OutOfMemoryError e) {
+      task.run();
+    }
+  }
+
+  /// Shows what a timer's future would keep to itself.
+  public static void report(Throwable failure) {
+    Thread thread = Thread.currentThread();
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
   }
 }

@@ -65,7 +65,7 @@ public final class WriteBack {
       var _ = access.files().space(access.path()); // never from memory
       return true;
     } catch (SkerryException e) {
-      return e.errorCode() != ErrorCode.UNAVAILABLE;
+      return e.errorCode() != ErrorCode.UNAVAILABLE && e.errorCode() != ErrorCode.UNAUTHENTICATED;
     }
   }
 
