@@ -1,5 +1,6 @@
 package io.skerry.worker;
 
+import io.skerry.proto.servers.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -25,7 +26,7 @@ public final class Main {
       Runtime.getRuntime().halt(2);
       return;
     }
-    Thread.setDefaultUncaughtExceptionHandler(
+    Shortage.endWithoutThreads(
         (thread, failure) ->
             log.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
     try {

@@ -1,5 +1,6 @@
 package io.skerry.worker;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -11,9 +12,11 @@ import io.skerry.client.Skerry;
 import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.servers.KeptServers;
+import io.skerry.proto.servers.StatusPort;
 import io.skerry.worker.heartbeat.MembershipLoop;
 import io.skerry.worker.heartbeat.ServersLog;
 import io.skerry.worker.heartbeat.WorkerProfile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
@@ -29,7 +32,7 @@ final class WorkerServer implements AutoCloseable {
   private final WorkerConfig config;
   private final MembershipLoop membership;
   private final Work work;
-  private final StatusEndpoint status;
+  private final StatusPort status;
   private final PrometheusMeterRegistry registry;
 
   /// @param skerry the worker as a client of its cluster
@@ -39,7 +42,7 @@ final class WorkerServer implements AutoCloseable {
       WorkerConfig config,
       MembershipLoop membership,
       Work work,
-      StatusEndpoint status,
+      StatusPort status,
       PrometheusMeterRegistry registry) {
     this.config = config;
     this.membership = membership;
@@ -64,12 +67,18 @@ final class WorkerServer implements AutoCloseable {
           new MembershipLoop(profile, servers, tls.clientContext(), certificate, clock);
       Work work = work(config, tls, servers, membership);
       PrometheusMeterRegistry registry = metrics(membership, work.tasks());
-      StatusEndpoint status =
-          StatusEndpoint.start(
-              config.statusListen(), () -> health(config, membership), registry::scrape);
+      StatusPort status =
+          new StatusPort(
+              config.statusListen(),
+              () -> health(config, membership),
+              new JsonMapper()::writeValueAsString,
+              registry::scrape);
       return new WorkerServer(config, membership, work, status, registry);
     } catch (SSLException e) {
       throw new StartRefusedException("the certificate cannot be used: " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new StartRefusedException(
+          "cannot listen on statusListen " + config.statusListen() + ": " + e.getMessage(), e);
     }
   }
 

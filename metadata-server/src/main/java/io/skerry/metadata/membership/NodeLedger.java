@@ -3,6 +3,7 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.raft.RunningTime;
 import io.skerry.metadata.raft.transport.PeerReach;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
@@ -37,9 +38,9 @@ public final class NodeLedger {
   private final Duration lease;
   private final Duration nodeOut;
   private final IntFunction<Duration> absence;
-  private volatile long beginNanos = System.nanoTime();
+  private volatile long beginNanos = RunningTime.nanos();
   private volatile long term;
-  private volatile long lastNewNodeNanos = System.nanoTime();
+  private volatile long lastNewNodeNanos = RunningTime.nanos();
 
   /// The last heartbeat of one node.
   private record Heard(long atNanos, Report report) {}
@@ -110,7 +111,7 @@ public final class NodeLedger {
     reaches.clear();
     stopped.clear();
     probes.clear();
-    beginNanos = System.nanoTime();
+    beginNanos = RunningTime.nanos();
     lastNewNodeNanos = beginNanos;
     term = newTerm;
   }
@@ -122,11 +123,11 @@ public final class NodeLedger {
 
   /// A node has shown itself for the first time, or again after it was down.
   public void arrived() {
-    lastNewNodeNanos = System.nanoTime();
+    lastNewNodeNanos = RunningTime.nanos();
   }
 
   public void heard(int node, Report report) {
-    heard.put(node, new Heard(System.nanoTime(), report));
+    heard.put(node, new Heard(RunningTime.nanos(), report));
   }
 
   /// Whether a node has been heard within its lease, or may have been by the leader before.
@@ -149,7 +150,7 @@ public final class NodeLedger {
     known.ifPresent(
         peer -> {
           voterReports.put(name, report);
-          reaches.put(peer.address(), new Told(System.nanoTime(), reach));
+          reaches.put(peer.address(), new Told(RunningTime.nanos(), reach));
           stopped.remove(name);
           voterHeard(peer.address());
         });
@@ -199,7 +200,7 @@ public final class NodeLedger {
 
   /// A metadata server has answered.
   void voterHeard(String address) {
-    votersHeardNanos.put(address, System.nanoTime());
+    votersHeardNanos.put(address, RunningTime.nanos());
   }
 
   /// The metadata servers, by name.
@@ -217,7 +218,7 @@ public final class NodeLedger {
   }
 
   private static Duration since(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos);
+    return Duration.ofNanos(RunningTime.nanos() - nanos);
   }
 
   /// Its space as of the last heartbeat, if there was one.
@@ -245,6 +246,6 @@ public final class NodeLedger {
 
   /// Whether no node has arrived for this long.
   boolean settled(Duration quiet) {
-    return System.nanoTime() - lastNewNodeNanos >= quiet.toNanos();
+    return RunningTime.nanos() - lastNewNodeNanos >= quiet.toNanos();
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.servers.Shortage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +73,9 @@ public final class RowScrub {
         endedAtNanos = System.nanoTime();
       }
     } catch (StoreFailedException e) {
+      if (Shortage.ofDescriptors(e.getMessage())) {
+        return; // the next step reads the same
+      }
       damage = Optional.of("group " + rows.group() + ": " + e.getMessage());
       LOG.atError().addKeyValue("why", e.getMessage()).log("damaged rows found");
     }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toConcurrentMap;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.raft.RunningTime;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class SessionLeases {
         groups,
         replica -> {
           SessionLeases leases =
-              new SessionLeases(Duration.ofMillis(leaseMillis), System::nanoTime);
+              new SessionLeases(Duration.ofMillis(leaseMillis), RunningTime::nanos);
           replica.onFollowing(leases.heard::clear);
           return leases;
         });

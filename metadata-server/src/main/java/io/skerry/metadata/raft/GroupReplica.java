@@ -55,7 +55,7 @@ public final class GroupReplica implements AutoCloseable {
     this.store = store;
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node);
-    this.holds = new HoldBook(Duration.ofMillis(settings.holdMillis()), System::nanoTime);
+    this.holds = new HoldBook(Duration.ofMillis(settings.holdMillis()), RunningTime::nanos);
     this.delegations =
         new DelegationTable(System::nanoTime, events.replies(), Runtime.getRuntime().maxMemory());
     CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaits);

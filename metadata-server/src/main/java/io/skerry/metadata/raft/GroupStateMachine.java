@@ -15,6 +15,7 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.servers.Shortage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -121,7 +122,9 @@ final class GroupStateMachine extends StateMachineAdapter {
       }
     } catch (IOException | StoreFailedException e) {
       LOG.error("{}: snapshot failed, the log stays as it is", identity, e);
-      done.run(new Status(RaftError.EIO, "snapshot failed: %s", e));
+      // JRaft ends the replica for EIO.
+      RaftError code = Shortage.ofDescriptors(e.getMessage()) ? RaftError.EBUSY : RaftError.EIO;
+      done.run(new Status(code, "snapshot failed: %s", e));
       return;
     }
     LOG.info(

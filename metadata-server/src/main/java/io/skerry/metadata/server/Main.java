@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.metadata.raft.NodeTuning;
+import io.skerry.proto.servers.Shortage;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -123,6 +124,9 @@ public final class Main {
   }
 
   private static int serve(Path file) throws Refusal {
+    Shortage.endWithoutThreads(
+        (thread, failure) ->
+            LOG.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
     MetadataConfig config = ConfigFile.read(file);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -62,6 +63,7 @@ import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.security.JoinToken;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.RoleGate;
+import io.skerry.proto.servers.StatusPort;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -347,10 +349,9 @@ public final class MetadataServer implements AutoCloseable {
   private void openStatus(Groups groups, HealthCheck health, Metrics metrics) throws Refusal {
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
+    StatusPort.Json json = new JsonMapper()::writeValueAsString;
     try {
-      keep(
-          StatusEndpoint.start(
-              config.statusListen(), new StatusEndpoint.Pages(page::health, metrics::scrape)));
+      keep(new StatusPort(config.statusListen(), page::health, json, metrics::scrape));
     } catch (IOException e) {
       throw Ports.refusal(config.statusListen(), e);
     }

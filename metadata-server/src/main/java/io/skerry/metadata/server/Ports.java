@@ -7,8 +7,12 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.metadata.rpc.MessageMemory;
+import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -51,6 +55,10 @@ final class Ports {
           NamespaceServiceGrpc.SERVICE_NAME,
           SessionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME);
+
+  /// Of the process, as gRPC's own would be.
+  private static final EventLoopGroup LOOPS =
+      new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("port", true), Sockets.loops());
 
   private final MutualTls tls;
   private final Executor handlers;
@@ -120,6 +128,9 @@ final class Ports {
 
   private static NettyServerBuilder builder(HostPort listen, SslContext context) {
     return NettyServerBuilder.forAddress(listen.socketAddress())
+        .bossEventLoopGroup(LOOPS)
+        .workerEventLoopGroup(LOOPS)
+        .channelFactory(Sockets::plainServer)
         .sslContext(context)
         .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS)
         .maxInboundMetadataSize(METADATA_BYTES_MAX)

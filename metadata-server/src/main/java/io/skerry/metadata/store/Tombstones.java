@@ -61,7 +61,11 @@ final class Tombstones implements AutoCloseable {
     }
     slowScans.incrementAndGet();
     if (now - restedAtNanos >= 0 && idle.tryAcquire()) {
-      Thread.ofPlatform().name("tombstones").daemon().start(() -> examine(from, end, rows));
+      try {
+        Thread.ofPlatform().name("tombstones").daemon().start(() -> examine(from, end, rows));
+      } catch (OutOfMemoryError e) {
+        idle.release(); // no thread is to be had; another scan will be slow
+      }
     }
   }
 

@@ -29,6 +29,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ResourceLeakDetector;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -112,9 +113,19 @@ public final class Sockets {
   ///
   /// @param opened told of each connection after its handshake, on its thread
   public static ServerChannel server(Consumer<Opened> opened) {
+    return port(accepted -> gather(accepted, new Congestion(), opened));
+  }
+
+  /// A port for short messages. Its connections are as gRPC makes them, but for the bound on those
+  /// of strangers.
+  public static ServerChannel plainServer() {
+    return port(accepted -> {});
+  }
+
+  private static ServerChannel port(Consumer<Channel> prepare) {
     ServerChannel port =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    port.pipeline().addFirst(new Accepting(opened));
+    port.pipeline().addFirst(new Accepting(prepare));
     return port;
   }
 
@@ -130,15 +141,21 @@ public final class Sockets {
   }
 
   private static final class Accepting extends ChannelInboundHandlerAdapter {
-    private final Consumer<Opened> opened;
 
-    Accepting(Consumer<Opened> opened) {
-      this.opened = opened;
+    private final Consumer<Channel> prepare;
+
+    Accepting(Consumer<Channel> prepare) {
+
+      this.prepare = prepare;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
-      gather((Channel) accepted, new Congestion(), opened);
+      Channel connection = (Channel) accepted;
+      if (connection.remoteAddress() instanceof InetSocketAddress from) {
+        connection.pipeline().addLast(Strangers.OF_PROCESS.watch(from.getAddress()));
+      }
+      prepare.accept(connection);
       context.fireChannelRead(accepted);
     }
   }

@@ -91,7 +91,7 @@ final class HostNames {
     try {
       return asked.computeIfAbsent(
           name, any -> CompletableFuture.supplyAsync(() -> ask(name), threads));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException | OutOfMemoryError e) { // gRPC would give the channel up
       return CompletableFuture.failedFuture(e);
     }
   }

@@ -1,5 +1,5 @@
 /// The list of metadata servers as clients and nodes know it: they come and go while the cluster
-/// works. And the connections on which servers report to them.
+/// works. And what all servers have: the connections on which they report, and a status port.
 @NullMarked
 package io.skerry.proto.servers;
 

@@ -1,6 +1,5 @@
 package io.skerry.storage.heartbeat;
 
-import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ChunkRef;
 import io.skerry.proto.rpc.FailedTask;
 import io.skerry.proto.rpc.FetchTask;
@@ -64,7 +63,7 @@ final class GroupLoop implements AutoCloseable {
       try {
         millis = membership.serving().map(this::beat).orElse(BEAT_MILLIS);
         reached = true;
-      } catch (StatusRuntimeException | IllegalArgumentException e) {
+      } catch (RuntimeException e) { // nobody would begin this loop again
         missed(String.valueOf(e.getMessage()));
         millis = BEAT_MILLIS;
       }

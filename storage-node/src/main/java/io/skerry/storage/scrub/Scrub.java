@@ -151,7 +151,9 @@ public final class Scrub implements AutoCloseable {
           progress = progress.at(endOfRun(key));
           return 0;
         }
-        check(key, () -> pace.bytesPerSecond(storedBytes, around.busy().getAsBoolean()));
+        if (!check(key, () -> pace.bytesPerSecond(storedBytes, around.busy().getAsBoolean()))) {
+          return TROUBLE_MILLIS;
+        }
         progress = progress.at(key);
         if (doubts.any() || !damaged.room() || around.paused().getAsBoolean()) {
           return 0;
@@ -215,7 +217,9 @@ public final class Scrub implements AutoCloseable {
   }
 
   /// Reads a chunk, if it is here.
-  private void check(ChunkKey key, LongSupplier bytesPerSecond) throws InterruptedException {
+  ///
+  /// @return false if the process lacks something for that now
+  private boolean check(ChunkKey key, LongSupplier bytesPerSecond) throws InterruptedException {
     Optional<String> fault = Optional.empty();
     try {
       for (int read = 0; read < READS; read++) {
@@ -228,6 +232,9 @@ public final class Scrub implements AutoCloseable {
     } catch (RuntimeException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException("in the midst of a chunk");
+      }
+      if (e instanceof ChunkRefusedException refusal && refusal.code() == ErrorCode.BUSY) {
+        return false;
       }
       // It has its turn again in the next pass; if the disk has failed, the store knows.
       log.atWarn()
@@ -246,6 +253,7 @@ public final class Scrub implements AutoCloseable {
     if (System.nanoTime() - keptAtNanos >= KEEP_NANOS) {
       keep();
     }
+    return true;
   }
 
   /// What is wrong with the copy, if something is.

@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.proto.servers.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.FileDescriptor;
@@ -33,7 +34,7 @@ public final class Main {
       Runtime.getRuntime().halt(2);
       return;
     }
-    Thread.setDefaultUncaughtExceptionHandler(
+    Shortage.endWithoutThreads(
         (thread, failure) ->
             log.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
     try {
@@ -68,7 +69,7 @@ public final class Main {
       throw e;
     }
     String failure = server.awaitFailure();
-    if (System.nanoTime() - began >= SERVED_MIN.toNanos()) {
+    if (System.nanoTime() - began >= SERVED_MIN.toNanos() || Shortage.ofDescriptors(failure)) {
       endToStartAgain(server, failure);
     }
     try {

@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -8,12 +9,18 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.skerry.proto.servers.HostPort;
+import io.skerry.proto.servers.StatusPort;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.traffic.TrafficCounters;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /// The node's figures in Prometheus' text format.
 final class NodeMetrics implements AutoCloseable {
@@ -78,13 +85,20 @@ final class NodeMetrics implements AutoCloseable {
     gauge("skerry.storage.disks.lost", "Disks that are left out", () -> disks.lost().size());
   }
 
-  String text() {
-    return registry.scrape();
-  }
-
   @Override
   public void close() {
     collections.close();
     registry.close();
+  }
+
+  /// Shows them over HTTP, beside the node's health.
+  StatusPort serve(HostPort listen, Supplier<Map<String, Object>> health)
+      throws StartRefusedException {
+    try {
+      return new StatusPort(listen, health, new JsonMapper()::writeValueAsString, registry::scrape);
+    } catch (IOException e) {
+      throw new StartRefusedException(
+          "cannot listen on statusListen " + listen + ": " + e.getMessage(), e);
+    }
   }
 }

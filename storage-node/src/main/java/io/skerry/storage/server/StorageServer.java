@@ -3,6 +3,7 @@ package io.skerry.storage.server;
 import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.servers.KeptServers;
+import io.skerry.proto.servers.StatusPort;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
@@ -81,7 +82,7 @@ public final class StorageServer implements AutoCloseable {
   private final MembershipLoop membership;
   private final List<Scrub> scrubs;
   private final ChunkPort port;
-  private final StatusEndpoint status;
+  private final StatusPort status;
   private final CompletableFuture<Membership> ready;
 
   private StorageServer(StorageConfig config) throws StartRefusedException, SSLException {
@@ -119,7 +120,7 @@ public final class StorageServer implements AutoCloseable {
       ready =
           membership.start(() -> disks.store().failure().isPresent(), told.andThen(groups::follow));
       scrubs.forEach(Scrub::start);
-      status = kept(StatusEndpoint.start(config.statusListen(), this::health, metrics::text));
+      status = kept(metrics.serve(config.statusListen(), this::health));
       started = true;
     } finally {
       if (!started) {
@@ -384,8 +385,7 @@ public final class StorageServer implements AutoCloseable {
     log.atInfo().addKeyValue("node", config.node()).log("stopped");
   }
 
-  /// The last part that was made goes first; a part that fails to close does not keep the others
-  /// open.
+  /// The newest part goes first; one that fails to close does not keep the others open.
   private void closeParts() {
     while (!parts.isEmpty()) {
       try {

@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import io.skerry.proto.servers.Shortage;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import java.nio.charset.StandardCharsets;
@@ -216,6 +217,14 @@ final class ChunkDatabase implements AutoCloseable {
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     String message = "the chunk store failed: " + String.valueOf(e.getMessage()).strip();
+    if (Shortage.ofDescriptors(message)) {
+      // Says nothing of the disk. But RocksDB takes no change any more if it was its own log or
+      // merge.
+      if (use == Use.CHANGE && !changeable()) {
+        failure = Optional.of(message);
+      }
+      return new ChunkRefusedException(ErrorCode.BUSY, message, e);
+    }
     boolean unreadable = code == Status.Code.IOError && use == Use.BLOCK;
     if (code == Status.Code.Corruption || unreadable) {
       if (use == Use.LIST) {

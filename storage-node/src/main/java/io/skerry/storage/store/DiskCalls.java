@@ -56,7 +56,13 @@ public final class DiskCalls {
     waiting.add(call);
     var _ = result.whenComplete((value, failure) -> waiting.remove(call));
     givenUp.ifPresent(why -> refuse(result, why));
-    return result.isDone() ? result : result.completeAsync(work, DEPUTIES);
+    try {
+      return result.isDone() ? result : result.completeAsync(work, DEPUTIES);
+    } catch (OutOfMemoryError e) { // or the disk would be blamed for a call that nobody has made
+      result.completeExceptionally(
+          new ChunkRefusedException(ErrorCode.BUSY, "no thread can be started", e));
+      return result;
+    }
   }
 
   /// Begins the next round. Rounds are counted, not seconds: while the whole process stands still,
