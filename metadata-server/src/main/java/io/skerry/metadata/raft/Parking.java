@@ -23,6 +23,7 @@ final class Parking implements AutoCloseable {
     this.timer =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("group-" + group + "-parked").factory());
+    timer.prestartCoreThread(); // later a want of threads would end the commit loop
   }
 
   /// Parks a command; false if too many are parked already, or it has waited for too long.

@@ -76,7 +76,11 @@ public final class Leftovers implements AutoCloseable {
     if (sender.isShutdown() || sender.getQueue().size() >= WAITING_MAX) {
       return false;
     }
-    var unused = sender.schedule(() -> send(holder, request), PAUSE_SECONDS, TimeUnit.SECONDS);
+    try {
+      var unused = sender.schedule(() -> send(holder, request), PAUSE_SECONDS, TimeUnit.SECONDS);
+    } catch (OutOfMemoryError e) {
+      return false; // no thread is to be had, which must not fail a write
+    }
     return true;
   }
 
