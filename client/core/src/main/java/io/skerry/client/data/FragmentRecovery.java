@@ -8,10 +8,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/// Blocks of a fragment that cannot be read, made of the same stretch of others.
+/// Blocks of a fragment that cannot be read, made of the same stretch of others. One of these that
+/// is slower than usual gets a spare beside it, as a copy gets a rival.
 final class FragmentRecovery {
   private final CodedPlaces places;
   private final int missing;
@@ -22,10 +25,16 @@ final class FragmentRecovery {
   private final List<String> failures;
   private final Deque<Integer> order;
   private final Deque<Part> underWay = new ArrayDeque<>();
+
+  /// Those under way that are not reckoned with any more.
+  private final Set<Part> late = new HashSet<>();
+
   private final List<Arrived> arrived = new ArrayList<>();
 
   /// A fragment on its way here.
-  private record Part(int fragment, SealedBlocks blocks, Optional<ReadRace> race) {}
+  ///
+  /// @param since when it was asked for, as of System.nanoTime()
+  private record Part(int fragment, SealedBlocks blocks, ReadRace race, long since) {}
 
   private record Arrived(int fragment, List<ByteBuffer> blocks) {}
 
@@ -65,7 +74,10 @@ final class FragmentRecovery {
       failures.add("the other fragments do not belong together");
       return gather(needed + 1) ? withoutOne(opener) : Optional.empty();
     } finally {
-      underWay.forEach(part -> part.race().ifPresent(ReadRace::cancel));
+      if (arrived.size() >= needed) {
+        late.forEach(part -> part.race().won());
+      }
+      underWay.forEach(part -> part.race().cancel());
     }
   }
 
@@ -91,14 +103,45 @@ final class FragmentRecovery {
       if (direct.decided() || arrived.size() + underWay.size() + order.size() < count) {
         return false;
       }
-      while (arrived.size() + underWay.size() < count) {
-        underWay.add(start(order.remove()));
+      if (arrived.size() + underWay.size() - late.size() < count && !order.isEmpty()) {
+        start(order.remove());
+      } else {
+        await(mostPromising());
       }
-      Part part = underWay.element();
-      blocks(part).ifPresent(blocks -> arrived.add(new Arrived(part.fragment(), blocks)));
-      underWay.remove().race().ifPresent(ReadRace::cancel);
     }
     return true;
+  }
+
+  private Part mostPromising() {
+    return answered()
+        .or(() -> underWay.stream().filter(part -> !late.contains(part)).findFirst())
+        .orElseGet(underWay::element);
+  }
+
+  private Optional<Part> answered() {
+    return underWay.stream().filter(part -> part.race().decided()).findFirst();
+  }
+
+  /// Waits until something has become of this part, or another one has come.
+  private void await(Part part) throws InterruptedException {
+    ReadRace race = part.race();
+    boolean spare = !order.isEmpty() && !late.contains(part);
+    Optional<ReadAttempt> ended =
+        spare ? race.nextUnlessSlow(part.since()) : race.next(part.since());
+    if (ended.isPresent() && part.blocks().take(race, ended.get())) {
+      arrive(part.fragment(), part.blocks().all());
+      forget(part);
+    } else if (race.spent()) {
+      failures.add(part.blocks().failures());
+      forget(part);
+    } else if (spare && ended.isEmpty() && answered().isEmpty()) {
+      late.add(part);
+    }
+  }
+
+  private void forget(Part part) {
+    underWay.remove(part);
+    late.remove(part);
   }
 
   /// The other fragments, those of nodes that seem well first; sums last, since they need decoding
@@ -118,7 +161,7 @@ final class FragmentRecovery {
   }
 
   /// Asks for the stretch of a fragment that is in the same rows.
-  private Part start(int fragment) {
+  private void start(int fragment) {
     int there = places.coding().blocksIn(chunkBlocks, fragment) - wanted.firstBlock();
     BlockRequest request =
         new BlockRequest(
@@ -126,23 +169,23 @@ final class FragmentRecovery {
             wanted.firstBlock(),
             Math.max(0, Math.min(there, wanted.blocks())),
             wanted.blockBytes());
-    return new Part(
-        fragment,
-        new SealedBlocks(request),
-        request.blocks() == 0 ? Optional.empty() : Optional.of(direct.beside(request)));
+    if (request.blocks() == 0) {
+      arrive(fragment, List.of());
+      return;
+    }
+    ReadRace race =
+        direct.beside(
+            request, () -> answered().filter(it -> it.fragment() != fragment).isPresent());
+    underWay.add(new Part(fragment, new SealedBlocks(request), race, System.nanoTime()));
   }
 
-  /// The blocks of a part, each of those that it has not without bytes.
-  private Optional<List<ByteBuffer>> blocks(Part part) throws InterruptedException {
-    if (part.race().isPresent() && !part.blocks().read(part.race().get())) {
-      failures.add(part.blocks().failures());
-      return Optional.empty();
-    }
-    List<ByteBuffer> blocks = new ArrayList<>(part.blocks().all());
+  /// Blocks that a fragment has not count without bytes.
+  private void arrive(int fragment, List<ByteBuffer> sent) {
+    List<ByteBuffer> blocks = new ArrayList<>(sent);
     while (blocks.size() < wanted.blocks()) {
       blocks.add(ByteBuffer.allocate(0));
     }
-    return Optional.of(blocks);
+    arrived.add(new Arrived(fragment, blocks));
   }
 
   /// @return no blocks if the fragments do not even fit by their lengths

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// The members that are asked for a range: the best one, the next one when it fails, and the next
 /// one beside it when it is silent for longer than it mostly is (hedged requests: Dean and Barroso,
@@ -23,8 +24,8 @@ final class ReadRace {
   /// Guards the attempts, too.
   private final Object lock;
 
-  /// The race whose answer, or end, makes this one needless.
-  private final Optional<ReadRace> rival;
+  /// Whether something has happened in another race of the same lock that ends the waiting.
+  private final BooleanSupplier elsewhere;
 
   private final List<ReadAttempt> running = new ArrayList<>();
   private boolean cancelled;
@@ -35,9 +36,10 @@ final class ReadRace {
   /// Once only, too: the one that is ahead may hang.
   private boolean dropped;
 
-  private ReadRace(BlockRequest request, StorageNodes nodes, Optional<ReadRace> rival) {
-    this.rival = rival;
-    this.lock = rival.map(other -> other.lock).orElseGet(Object::new);
+  private ReadRace(
+      BlockRequest request, StorageNodes nodes, Object lock, BooleanSupplier elsewhere) {
+    this.elsewhere = elsewhere;
+    this.lock = lock;
     this.request = request;
     this.nodes = nodes;
     this.order = new ArrayDeque<>(nodes.readOrder(request.members()));
@@ -45,12 +47,14 @@ final class ReadRace {
 
   /// Asks the best member; nothing waits here.
   static ReadRace start(BlockRequest request, StorageNodes nodes) {
-    return new ReadRace(request, nodes, Optional.empty()).started();
+    return new ReadRace(request, nodes, new Object(), () -> false).started();
   }
 
   /// The same for other blocks that are waited for only until this race is {@link #decided}.
-  ReadRace beside(BlockRequest other) {
-    return new ReadRace(other, nodes, Optional.of(this)).started();
+  ///
+  /// @param sibling whether another race that was begun so has an answer; that ends a wait, too
+  ReadRace beside(BlockRequest other, BooleanSupplier sibling) {
+    return new ReadRace(other, nodes, lock, () -> decided() || sibling.getAsBoolean()).started();
   }
 
   private ReadRace started() {
@@ -65,6 +69,13 @@ final class ReadRace {
   boolean decided() {
     synchronized (lock) {
       return cancelled || running.stream().anyMatch(ReadAttempt::answered);
+    }
+  }
+
+  /// Whether every member has had its turn.
+  boolean spent() {
+    synchronized (lock) {
+      return running.isEmpty() && order.isEmpty();
     }
   }
 
@@ -93,13 +104,13 @@ final class ReadRace {
 
   private Optional<ReadAttempt> next(long since, boolean alone) throws InterruptedException {
     synchronized (lock) {
-      while (!cancelled && rival.filter(ReadRace::decided).isEmpty()) {
+      while (!cancelled && !elsewhere.getAsBoolean()) {
         Optional<ReadAttempt> ended = running.stream().filter(ReadAttempt::ended).findFirst();
         if (ended.isPresent()) {
           running.remove(ended.get());
           return ended;
         }
-        if (running.isEmpty() && order.isEmpty()) {
+        if (spent()) {
           return Optional.empty();
         }
         if (alone && order.isEmpty() && !anyWell()) {

@@ -24,17 +24,24 @@ final class SealedBlocks {
   boolean read(ReadRace race) throws InterruptedException {
     long since = System.nanoTime();
     for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
-      ReadAttempt attempt = ended.get();
-      Optional<List<BlockRun>> frames = attempt.frames();
-      if (frames.isPresent() && split(frames.get())) {
-        race.wonBy(attempt);
+      if (take(race, ended.get())) {
         return true;
       }
-      failures.add(
-          frames.isEmpty()
-              ? attempt.failure()
-              : attempt.member().name() + ": sent blocks that are damaged");
     }
+    return false;
+  }
+
+  /// Whether an attempt that has ended brings what was asked for; then it has won its race.
+  boolean take(ReadRace race, ReadAttempt attempt) {
+    Optional<List<BlockRun>> frames = attempt.frames();
+    if (frames.isPresent() && split(frames.get())) {
+      race.wonBy(attempt);
+      return true;
+    }
+    failures.add(
+        frames.isEmpty()
+            ? attempt.failure()
+            : attempt.member().name() + ": sent blocks that are damaged");
     return false;
   }
 

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.types.Coding;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -93,6 +94,20 @@ final class P6ChunkCodingTest {
   }
 
   private byte[] readFragments() throws IOException {
+    try (FileReader reader = openFragments()) {
+      return reader.stream().readAllBytes();
+    }
+  }
+
+  private byte[] readFragments(int length) throws IOException {
+    try (FileReader reader = openFragments()) {
+      byte[] first = new byte[length];
+      reader.read(0, first, 0, length);
+      return first;
+    }
+  }
+
+  private FileReader openFragments() throws IOException {
     cluster
         .files()
         .answerOpens(
@@ -105,9 +120,7 @@ final class P6ChunkCodingTest {
                   .setParity(CODING.parity());
               return reply.addAllGrants(FRAGMENTS);
             });
-    try (FileReader reader = cluster.skerry().files().open(PATH)) {
-      return reader.stream().readAllBytes();
-    }
+    return cluster.skerry().files().open(PATH);
   }
 
   @Test
@@ -120,6 +133,26 @@ final class P6ChunkCodingTest {
     mood(Mood.WELL, 4);
     mood(Mood.FAILING, 7);
     assertArrayEquals(content, readFragments());
+  }
+
+  @Test
+  void fragmentsThatHangGetSpareOnesBesideThem() throws IOException {
+    code(2);
+    mood(Mood.FAILING, 1);
+    mood(Mood.SILENT, 7, 8);
+
+    assertArrayEquals(Arrays.copyOf(content, 10), readFragments(10));
+
+    assertTrue(cluster.skerry().statistics().hedgedReads() >= 2);
+  }
+
+  @Test
+  void aSlowFragmentIsStillTakenWhenItsSparesFail() throws IOException {
+    code(2);
+    mood(Mood.FAILING, 1, 8, 9);
+    mood(Mood.SLOW, 2);
+
+    assertArrayEquals(Arrays.copyOf(content, 10), readFragments(10));
   }
 
   @Test
