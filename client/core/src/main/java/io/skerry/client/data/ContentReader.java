@@ -198,8 +198,10 @@ public final class ContentReader {
         if (deadline.isExpired() && !outlived) {
           throw hold.gone() ? changed() : fetch.unreadable(path); // old chunks may be collected
         }
-        pause.take(deadline);
-        forget(range.position());
+        if (!placedAnew(fetch.range())) {
+          pause.take(deadline);
+          forget(range.position());
+        }
         fetch = start(range.position(), range.length());
         if (fetch.range().length() != range.length()) {
           return joined(fetch, range, streamClosed); // the same bytes lie in other chunks now
@@ -351,6 +353,11 @@ public final class ContentReader {
         // It is stated again soon; a read that fails meanwhile says why.
       }
     }
+  }
+
+  /// Of the ranges that were fetched ahead and have failed together, the first asks for all.
+  private synchronized boolean placedAnew(FileRange range) {
+    return pages.stream().anyMatch(page -> page.newerThan(range));
   }
 
   /// The next read asks for fresh locations and grants.

@@ -162,6 +162,13 @@ record ExtentPage(
     return stored ? readable(grantedAtNanos) : PlacedChunk.usable(grantedAtNanos);
   }
 
+  /// Whether it has later grants for a range than that has.
+  boolean newerThan(FileRange range) {
+    long used = range.run().placed().grantedAtNanos();
+    return covers(range.position())
+        && at(range.position()).filter(run -> run.placed().grantedAtNanos() - used > 0).isPresent();
+  }
+
   /// Whether a read may still be begun with grants of that time.
   static boolean readable(long grantedAtNanos) {
     return ElapsedTime.nanos() - grantedAtNanos < READABLE_NANOS;

@@ -58,6 +58,23 @@ final class ReadFurtherTest {
   }
 
   @Test
+  void rangesThatFailTogetherAskForTheirPlacesOnce() throws Exception {
+    try (FileWriter writer = create()) {
+      writer.write(CONTENT);
+    }
+    // Only the first answer leads nowhere.
+    cluster
+        .files()
+        .answerOpens(reply -> cluster.files().opens().size() == 1 ? reply.clearNodes() : reply);
+
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      assertArrayEquals(CONTENT, reader.stream().readAllBytes());
+    }
+
+    assertEquals(2, cluster.files().opens().size());
+  }
+
+  @Test
   void p5AStrangerReadsOnWithTheHandle() throws Exception {
     try (FileReader reader = openAsStranger()) {
       assertArrayEquals(CONTENT, reader.stream().readAllBytes());
