@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 
 /// Finds the leader of a scope and repeats a call, unchanged, until it is answered or its deadline
 /// is over. A silent server costs one attempt's time, not the whole deadline.
@@ -34,6 +35,8 @@ public final class MetadataRouter {
   private static final long ATTEMPT_MILLIS = 3_000;
 
   private static final int REDIRECTS_WITHOUT_PAUSE = 2;
+  private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
+  private static final String MAJORITY = "is a majority of them running?";
 
   private final Channels channels;
   private final ToldServers servers;
@@ -68,6 +71,31 @@ public final class MetadataRouter {
   /// A deadline for one call of the user.
   public Deadline deadline() {
     return CallClock.deadline(callTimeout, System::nanoTime);
+  }
+
+  /// Takes a lock that another call holds while it asks the servers for what both need.
+  void awaitTurn(Lock turn, Deadline deadline) throws CallFailedException {
+    try {
+      while (!turn.tryLock(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)) {
+        if (deadline.isExpired()) {
+          throw new CallFailedException(
+              ErrorCode.UNAVAILABLE,
+              unanswered(String.join(", ", servers.all())) + MAJORITY,
+              false);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallFailedException(ErrorCode.UNAVAILABLE, INTERRUPTED, false, e);
+    }
+  }
+
+  private String unanswered(String asked) {
+    return "no metadata server answered within "
+        + callTimeout.toSeconds()
+        + " s (asked "
+        + asked
+        + "): ";
   }
 
   <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {
@@ -201,16 +229,12 @@ public final class MetadataRouter {
     boolean interrupted = Thread.currentThread().isInterrupted();
     String words =
         interrupted
-            ? "interrupted while waiting for a metadata server"
-            : "no metadata server answered within "
-                + callTimeout.toSeconds()
-                + " s (asked "
-                + search.asked()
-                + "): "
+            ? INTERRUPTED
+            : unanswered(search.asked())
                 + search
                     .silentLeader()
                     .map(leader -> leader + " is said to lead; can it be reached from here?")
-                    .orElse("is a majority of them running?")
+                    .orElse(MAJORITY)
                 + search.reasons()
                 + search.postponed().map(why -> " One had said: " + why + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;

@@ -22,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -42,7 +44,7 @@ public final class Sessions implements AutoCloseable {
   private final HeldLocks held = new HeldLocks();
   private final Writers writers = new Writers();
   private final Map<String, Session> live = new ConcurrentHashMap<>();
-  private final Map<String, Object> locks = new ConcurrentHashMap<>();
+  private final Map<String, Lock> openings = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
 
   /// A group that does not answer must not keep the sessions of others from being renewed.
@@ -255,7 +257,9 @@ public final class Sessions implements AutoCloseable {
     if (known != null) {
       return known;
     }
-    synchronized (locks.computeIfAbsent(scope, any -> new Object())) {
+    Lock opening = openings.computeIfAbsent(scope, any -> new ReentrantLock());
+    router.awaitTurn(opening, deadline);
+    try {
       Session other = live.get(scope);
       if (other != null) {
         return other;
@@ -275,6 +279,8 @@ public final class Sessions implements AutoCloseable {
       live.put(scope, opened);
       keepAlive(opened, asked);
       return opened;
+    } finally {
+      opening.unlock();
     }
   }
 

@@ -1,7 +1,9 @@
 package io.skerry.client.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Deadline;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,6 +96,22 @@ final class WakingTest {
       assertEquals(7, make(router, router.deadline()));
       assertEquals(next, channels.tls());
     }
+  }
+
+  @Test
+  void aCallThatWaitsBehindAnotherEndsInItsOwnTime() throws Exception {
+    ReentrantLock turn = new ReentrantLock();
+    Thread other = new Thread(turn::lock);
+    other.start();
+    other.join();
+    Deadline deadline = CallClock.deadline(Duration.ofMillis(50), System::nanoTime);
+
+    CallFailedException failure =
+        assertThrows(
+            CallFailedException.class, () -> router(Optional.empty()).awaitTurn(turn, deadline));
+
+    assertEquals(ErrorCode.UNAVAILABLE, failure.code());
+    assertFalse(failure.mayHaveRun());
   }
 
   @Test
