@@ -19,6 +19,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.ValueLayout;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,9 +33,13 @@ final class ContentOperations {
   private static final int READ = 4;
   private static final int EXECUTE = 1;
 
+  /// For a thread to take up a release; one that is under way is waited for by the file's monitor.
+  private static final Duration RELEASE_PATIENCE = Duration.ofMillis(100);
+
   private final OpenedFiles opened;
   private final Lookahead ahead;
   private final LockOperations locks = new LockOperations();
+  private final ClosingHandles closing = new ClosingHandles(RELEASE_PATIENCE);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
 
@@ -223,15 +228,37 @@ final class ContentOperations {
     } finally {
       handle.lockers().remove(new Locker(LockSpec.Kind.RANGE, flush.owner()));
       locks.release(handle.file(), LockSpec.Kind.RANGE, flush.owner());
+      if (!handle.lockers().isEmpty()) {
+        closing.closed(flush.handle(), handle.file().node().id());
+      }
     }
   }
 
   void getLock(Operation.GetLock get, Reply reply) throws SkerryException, FuseFailure {
-    locks.get(handle(get.handle()).file(), get, reply);
+    OpenedFile file = handle(get.handle()).file();
+    closing.await(file.node().id(), get.handle());
+    synchronized (file) {
+      locks.get(file, get, reply);
+    }
   }
 
   void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(set.handle());
+    long node = handle.file().node().id();
+    boolean doubtful = closing.any(node, set.handle());
+    try {
+      setLock(handle, set, reply);
+    } catch (FuseFailure e) {
+      if (!doubtful || e.errno() != Errno.EAGAIN) {
+        throw e;
+      }
+      closing.await(node, set.handle());
+      setLock(handle, set, reply);
+    }
+  }
+
+  private void setLock(Handle handle, Operation.SetLock set, Reply reply)
+      throws SkerryException, FuseFailure {
     if (set.lock().type() != Operation.LockType.NONE) {
       synchronized (handle.file()) {
         LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
@@ -254,6 +281,7 @@ final class ContentOperations {
     try {
       unlock(handle);
     } finally {
+      closing.released(release.handle());
       opened.release(file);
       if (opened.of(file.node()).isEmpty()) {
         locks.closed(file);
