@@ -175,7 +175,8 @@ final class RowDecoder {
             r.getQuota(),
             r.getLayout(),
             r.getKeyKnown(),
-            r.getAppends()));
+            r.getAppends(),
+            r.getHoleBytes()));
   }
 
   private static Row dentry(DentryRow r) {

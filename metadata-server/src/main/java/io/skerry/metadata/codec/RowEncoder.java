@@ -266,6 +266,7 @@ final class RowEncoder {
         .setLayout(r.extras().layout())
         .setKeyKnown(r.extras().keyKnown())
         .setAppends(r.extras().appends())
+        .setHoleBytes(r.extras().holeBytes())
         .build();
   }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /// What namespaces hold, counted where every command passes, by the extents that it puts and
 /// deletes. So the count is exact whatever a command does, and lies in the same entry. What files
-/// fall into is noted on the way.
+/// fall into is noted on the way, and so are their holes.
 final class Usage {
   private Usage() {}
 
@@ -54,15 +54,17 @@ final class Usage {
   @SuppressWarnings("unchecked") // a key of the table of extents names extents only
   private static void count(Overlay own, StateReader before, Fragmentation pieces) {
     Map<Integer, Long> bytes = new TreeMap<>();
+    Holes holes = new Holes();
     own.changed(Table.EXTENT)
         .forEach(
             (key, row) -> {
               Optional<Extent> now = row.map(Extent.class::cast);
               Optional<Extent> was = before.get((RowKey<Extent>) key);
-              now.ifPresent(extent -> add(bytes, extent, 1));
-              was.ifPresent(extent -> add(bytes, extent, -1));
+              now.ifPresent(extent -> add(bytes, holes, extent, 1));
+              was.ifPresent(extent -> add(bytes, holes, extent, -1));
               pieces.changed(was, now);
             });
+    holes.settle(own, before);
     bytes.forEach(
         (namespace, delta) -> {
           if (delta != 0) {
@@ -71,8 +73,10 @@ final class Usage {
         });
   }
 
-  private static void add(Map<Integer, Long> bytes, Extent extent, int sign) {
-    bytes.merge(extent.namespace(), (long) sign * extent.length(), Long::sum);
+  private static void add(Map<Integer, Long> bytes, Holes holes, Extent extent, int sign) {
+    long delta = (long) sign * extent.length();
+    bytes.merge(extent.namespace(), delta, Long::sum);
+    holes.fill(extent, delta);
   }
 
   private static Optional<Outcome> exceeded(Overlay own, StateReader before, Counter counter) {

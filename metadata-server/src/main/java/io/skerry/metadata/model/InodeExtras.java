@@ -15,6 +15,7 @@ package io.skerry.metadata.model;
 /// @param layout of a regular file, how often the same content has come to lie in other chunks
 /// @param keyKnown of a regular file, whether somebody who may read it no longer may know its key
 /// @param appends of a regular file, how many of its last versions have only added bytes at the end
+/// @param holeBytes of a regular file, how many of its bytes at least lie in no extent
 public record InodeExtras(
     long device,
     long acl,
@@ -25,12 +26,13 @@ public record InodeExtras(
     long quota,
     long layout,
     boolean keyKnown,
-    long appends) {
+    long appends,
+    long holeBytes) {
   public static final InodeExtras NONE = of(0, 0, 0);
 
   /// Those of something new.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
-    return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0);
+    return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0, 0);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -44,17 +46,38 @@ public record InodeExtras(
         quota,
         layout,
         keyKnown,
-        appends);
+        appends,
+        holeBytes);
   }
 
   public InodeExtras withDefaultAcl(long changed) {
     return new InodeExtras(
-        device, acl, changed, attributeBytes, name, trashMark, quota, layout, keyKnown, appends);
+        device,
+        acl,
+        changed,
+        attributeBytes,
+        name,
+        trashMark,
+        quota,
+        layout,
+        keyKnown,
+        appends,
+        holeBytes);
   }
 
   public InodeExtras withAttributeBytes(long changed) {
     return new InodeExtras(
-        device, acl, defaultAcl, changed, name, trashMark, quota, layout, keyKnown, appends);
+        device,
+        acl,
+        defaultAcl,
+        changed,
+        name,
+        trashMark,
+        quota,
+        layout,
+        keyKnown,
+        appends,
+        holeBytes);
   }
 
   InodeExtras withName(String changed) {
@@ -68,12 +91,23 @@ public record InodeExtras(
         quota,
         layout,
         keyKnown,
-        appends);
+        appends,
+        holeBytes);
   }
 
   public InodeExtras withTrashMark(long changed) {
     return new InodeExtras(
-        device, acl, defaultAcl, attributeBytes, name, changed, quota, layout, keyKnown, appends);
+        device,
+        acl,
+        defaultAcl,
+        attributeBytes,
+        name,
+        changed,
+        quota,
+        layout,
+        keyKnown,
+        appends,
+        holeBytes);
   }
 
   public InodeExtras withQuota(long changed) {
@@ -87,12 +121,23 @@ public record InodeExtras(
         changed,
         layout,
         keyKnown,
-        appends);
+        appends,
+        holeBytes);
   }
 
   public InodeExtras withKeyKnown(boolean changed) {
     return new InodeExtras(
-        device, acl, defaultAcl, attributeBytes, name, trashMark, quota, layout, changed, appends);
+        device,
+        acl,
+        defaultAcl,
+        attributeBytes,
+        name,
+        trashMark,
+        quota,
+        layout,
+        changed,
+        appends,
+        holeBytes);
   }
 
   InodeExtras relaid() {
@@ -106,11 +151,37 @@ public record InodeExtras(
         quota,
         layout + 1,
         keyKnown,
-        appends);
+        appends,
+        holeBytes);
   }
 
   InodeExtras withAppends(long changed) {
     return new InodeExtras(
-        device, acl, defaultAcl, attributeBytes, name, trashMark, quota, layout, keyKnown, changed);
+        device,
+        acl,
+        defaultAcl,
+        attributeBytes,
+        name,
+        trashMark,
+        quota,
+        layout,
+        keyKnown,
+        changed,
+        holeBytes);
+  }
+
+  public InodeExtras withHoleBytes(long changed) {
+    return new InodeExtras(
+        device,
+        acl,
+        defaultAcl,
+        attributeBytes,
+        name,
+        trashMark,
+        quota,
+        layout,
+        keyKnown,
+        appends,
+        changed);
   }
 }

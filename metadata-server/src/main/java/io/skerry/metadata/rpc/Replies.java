@@ -72,6 +72,7 @@ final class Replies {
         .setOwner(rows.userName(inode.ownership().uid()))
         .setGroup(rows.groupName(inode.ownership().gid()))
         .setSize(inode.size())
+        .setHoleBytes(inode.extras().holeBytes())
         .setLinks(inode.links())
         .setAtimeNanos(inode.times().atimeNanos())
         .setMtimeNanos(inode.times().mtimeNanos())

@@ -194,7 +194,7 @@ public final class SampleRows {
               "",
               0,
               0,
-              new InodeExtras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false, 0)),
+              new InodeExtras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false, 0, 0)),
           INODE.relaid(),
           INODE.withExtras(INODE.extras().withKeyKnown(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),

@@ -50,6 +50,7 @@ final class StateCheck {
     check.tree();
     check.names();
     check.extents();
+    check.holes();
     check.chunks(deleted);
     check.inline();
     check.keys();
@@ -154,6 +155,17 @@ final class StateCheck {
       boolean alive = live.containsKey(referred);
       long expected = chunk.partOf().isEmpty() ? live.getOrDefault(referred, 0L) : 1;
       assertEquals(alive ? expected : 0, chunk.liveBytes(), () -> "live " + chunk);
+    }
+  }
+
+  private void holes() {
+    Map<InodeId, Long> stored = new TreeMap<>();
+    store.all(Extent.class).forEach(it -> stored.merge(it.inode(), (long) it.length(), Long::sum));
+    for (Inode file : inodes.values()) {
+      if (file.type() == FileType.REGULAR && file.usable()) {
+        long holes = file.size() - stored.getOrDefault(file.id(), 0L);
+        assertEquals(holes, file.extras().holeBytes(), () -> "holes of " + file);
+      }
     }
   }
 
