@@ -13,6 +13,8 @@ import java.util.Optional;
 /// @param version grows with every change of the content
 /// @param device of a device, its number: major << 32 | minor
 /// @param hasAcl whether it has rights beside the permission bits
+/// @param holeBytes so many of its bytes at least lie in holes, which read as zeros and take no
+///   room
 public record FileStatus(
     String path,
     String name,
@@ -31,7 +33,13 @@ public record FileStatus(
     Optional<String> linkTarget,
     long inode,
     long device,
-    boolean hasAcl) {
+    boolean hasAcl,
+    long holeBytes) {
+
+  /// The size without holes: of one copy, before compression.
+  public long storedBytes() {
+    return size - holeBytes;
+  }
 
   public boolean isDirectory() {
     return type == FileType.DIRECTORY;

@@ -45,7 +45,8 @@ final class AccessListsTest {
         Optional.empty(),
         7,
         0,
-        false);
+        false,
+        0);
   }
 
   private static boolean allowed(UserAccount caller, int mode, int wanted) {

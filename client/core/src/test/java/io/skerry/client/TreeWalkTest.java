@@ -164,6 +164,7 @@ final class TreeWalkTest {
         Optional.empty(),
         0,
         0,
-        false);
+        false,
+        0);
   }
 }

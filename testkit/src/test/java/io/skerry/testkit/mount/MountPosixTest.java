@@ -2,7 +2,6 @@ package io.skerry.testkit.mount;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.FileStatus;
@@ -12,31 +11,18 @@ import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What POSIX wants of open files that other clients change the names of, and of new ones; the
 /// calls of Linux that Java does not have.
 class MountPosixTest extends MountScene {
-  /// `call` makes a call of the C library and answers "ok" or the name of the error.
-  private static final String PYTHON =
-      """
-      import ctypes, errno, os
-      from ctypes import c_long as long
-      libc = ctypes.CDLL(None, use_errno=True)
-      def call(name, *arguments):
-        failed = getattr(libc, name)(*arguments) < 0
-        return errno.errorcode[ctypes.get_errno()] if failed else 'ok'
-      """;
-
   @Test
   void whatAnotherClientDeletesOrReplacesLivesForThoseWhoHaveItOpen() throws Exception {
     Path folder = folder("one");
@@ -119,22 +105,6 @@ class MountPosixTest extends MountScene {
                 new AclEntry(AclEntry.Tag.MASK, "", 7),
                 new AclEntry(AclEntry.Tag.OTHER, "", 4)));
     assertEquals("664\n774\n664", shell(folder, make));
-  }
-
-  private static String shell(Path folder, String script) throws Exception {
-    return said(folder, "sh", "-c", script);
-  }
-
-  private static String python(Path folder, String script) throws Exception {
-    return said(folder, "python3", "-c", PYTHON + script);
-  }
-
-  private static String said(Path folder, String... command) throws Exception {
-    Process process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertTrue(process.waitFor(20, TimeUnit.SECONDS), "hangs: " + List.of(command));
-    return said.strip();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.skerry.testkit.mount;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -8,6 +10,7 @@ import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -29,6 +33,17 @@ abstract class MountScene {
   static final StandardOpenOption READ = StandardOpenOption.READ;
   static final StandardOpenOption WRITE = StandardOpenOption.WRITE;
   static final StandardOpenOption CREATE = StandardOpenOption.CREATE;
+
+  /// `call` makes a call of the C library and answers "ok" or the name of the error.
+  private static final String PYTHON =
+      """
+      import ctypes, errno, os
+      from ctypes import c_long as long
+      libc = ctypes.CDLL(None, use_errno=True)
+      def call(name, *arguments):
+        failed = getattr(libc, name)(*arguments) < 0
+        return errno.errorcode[ctypes.get_errno()] if failed else 'ok'
+      """;
 
   @TempDir Path directory = Path.of("");
 
@@ -102,5 +117,21 @@ abstract class MountScene {
       // Goes on until everything is there.
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
+  }
+
+  static String shell(Path folder, String script) throws Exception {
+    return said(folder, "sh", "-c", script);
+  }
+
+  static String python(Path folder, String script) throws Exception {
+    return said(folder, "python3", "-c", PYTHON + script);
+  }
+
+  static String said(Path folder, String... command) throws Exception {
+    Process process =
+        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertTrue(process.waitFor(20, TimeUnit.SECONDS), "hangs: " + List.of(command));
+    return said.strip();
   }
 }

@@ -34,7 +34,8 @@ class RemovedTreeTest {
             Optional.empty(),
             inode,
             0,
-            false);
+            false,
+            0);
     return new TrashedFile("n", number, path, status, then, "alice", parent, parent == ROOT);
   }
 

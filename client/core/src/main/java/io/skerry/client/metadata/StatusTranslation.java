@@ -9,6 +9,8 @@ import java.util.Optional;
 /// Attributes on the wire as the status that users see.
 public final class StatusTranslation {
   private static final long NANOS = 1_000_000_000L;
+  private static final Instant FIRST = Instant.ofEpochSecond(Long.MIN_VALUE / NANOS);
+  private static final Instant LAST = Instant.ofEpochSecond(Long.MAX_VALUE / NANOS);
 
   private StatusTranslation() {}
 
@@ -38,7 +40,8 @@ public final class StatusTranslation {
         type == FileType.SYMBOLIC_LINK ? Optional.of(attributes.getLinkTarget()) : Optional.empty(),
         attributes.getInode(),
         attributes.getDevice(),
-        attributes.getAcl());
+        attributes.getAcl(),
+        attributes.getHoleBytes());
   }
 
   /// The directory "/", which exists without being stored.
@@ -61,15 +64,18 @@ public final class StatusTranslation {
         Optional.empty(),
         0,
         0,
-        false);
+        false,
+        0);
   }
 
   static Instant instant(long nanos) {
     return Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS), Math.floorMod(nanos, NANOS));
   }
 
-  /// Nanoseconds since the epoch, UTC; good for the years 1678 to 2261.
+  /// Nanoseconds since the epoch, UTC. What lies before 1677 or after 2262 becomes the nearest time
+  /// that there is, as on a disk of Linux: archives of Windows have files of 1601.
   public static long nanos(Instant instant) {
-    return Math.addExact(Math.multiplyExact(instant.getEpochSecond(), NANOS), instant.getNano());
+    Instant near = instant.isBefore(FIRST) ? FIRST : instant.isAfter(LAST) ? LAST : instant;
+    return near.getEpochSecond() * NANOS + near.getNano();
   }
 }

@@ -79,7 +79,8 @@ class AclMappingTest {
             Optional.empty(),
             7,
             0,
-            true);
+            true,
+            0);
     return new AccessLists(file, list, List.of());
   }
 

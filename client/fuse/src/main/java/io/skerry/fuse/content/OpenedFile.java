@@ -14,7 +14,6 @@ import java.lang.foreign.MemorySegment;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// One file that is open in the mount, whoever has it open: all see at once what one writes. What
 /// is written waits here, is handed on to the library when it is much, and committed by {@link
@@ -130,6 +129,11 @@ public final class OpenedFile {
   public synchronized long size(long told) {
     long committed = hold.known().isPresent() ? committedSize : told;
     return Math.max(committed, Math.max(handedOnEnd, waiting.end()));
+  }
+
+  /// The same without holes, and never too little: `tar` does not read a file without blocks.
+  public synchronized long storedBytes(FileStatus told) {
+    return clean() ? hold.known().orElse(told).storedBytes() : size(told.size());
   }
 
   /// Whether it is open for writing.
@@ -352,11 +356,7 @@ public final class OpenedFile {
     if (offset < 0 || offset >= committedSize) {
       throw new FuseFailure(Errno.ENXIO);
     }
-    Optional<ReadAhead> source = version();
-    OptionalLong found = source.isEmpty() ? OptionalLong.empty() : source.get().next(offset, hole);
-    return hole
-        ? found.orElse(committedSize)
-        : found.orElseThrow(() -> new FuseFailure(Errno.ENXIO));
+    return version().orElseThrow().next(offset, hole);
   }
 
   /// Commits, then cuts the file or extends it by zeros.

@@ -6,11 +6,12 @@ import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Reads one version of a file. Whoever reads in order is served from a stream, which fetches
@@ -22,6 +23,10 @@ final class ReadAhead {
 
   /// Then a read asks for its bytes by itself. Less would fetch them twice over a thin line.
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /// Searches go twice as far with each step: who walks through all holes of a file must not be
+  /// told all its rest each time.
+  private static final long SEARCH_BYTES_MIN = 64 << 10;
 
   private final SharedReader shared;
   private final FileReader reader;
@@ -44,11 +49,21 @@ final class ReadAhead {
   }
 
   /// Where the next hole begins, or the next data, from a place within the file on.
-  OptionalLong next(long offset, boolean hole) throws SkerryException {
-    return reader.locations(offset, Math.max(0, reader.size() - offset)).stream()
-        .filter(piece -> piece.hole() == hole)
-        .mapToLong(ContentLocation::position)
-        .findFirst();
+  ///
+  /// @throws FuseFailure ENXIO if no data follows
+  long next(long offset, boolean hole) throws SkerryException, FuseFailure {
+    long from = offset;
+    for (long span = SEARCH_BYTES_MIN; from < reader.size(); from += span, span *= 2) {
+      for (ContentLocation piece : reader.locations(from, span)) {
+        if (piece.hole() == hole) {
+          return piece.position();
+        }
+      }
+    }
+    if (!hole) {
+      throw new FuseFailure(Errno.ENXIO);
+    }
+    return reader.size();
   }
 
   /// Announces one {@link #read}, which may then come after {@link #close}.

@@ -14,6 +14,7 @@ import io.skerry.fuse.protocol.Operation.SetAttributes;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,10 +33,19 @@ final class AttributeOperations {
     this.contents = contents;
   }
 
+  /// A directory or fifo that has lost its name may be open, or somebody's working directory.
   void get(Node node, Reply reply) throws SkerryException, FuseFailure {
-    KeptStatus found = surface.kept(node);
-    surface.allow(node, found, reply);
-    reply.known(surface.attributes(node, found.status()));
+    try {
+      KeptStatus found = surface.kept(node);
+      surface.allow(node, found, reply);
+      reply.known(surface.attributes(node, found.status()));
+    } catch (SkerryException e) {
+      boolean gone = e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.NOT_FOUND;
+      reply.known(node.told().filter(_ -> gone).orElseThrow(() -> e).unlinked());
+    } catch (FuseFailure e) {
+      reply.known(
+          node.told().filter(_ -> e.errno() == Errno.ESTALE).orElseThrow(() -> e).unlinked());
+    }
   }
 
   void set(Node node, SetAttributes wanted, Reply reply) throws SkerryException, FuseFailure {

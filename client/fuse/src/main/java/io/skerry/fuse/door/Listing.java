@@ -143,9 +143,10 @@ final class Listing {
   DirectoryEntry entry() {
     FileStatus status = named().orElse(null);
     if (status == null) {
-      // The kernel finds out by itself where ".." leads.
+      // The top of the mount is its own parent, as that of a disk is.
+      Node meant = position == 0 ? node : surface.nodes().parent(node).orElse(node);
       int type = Modes.entryType(FileType.DIRECTORY);
-      return new DirectoryEntry(node.inode(), position == 0 ? "." : "..", type);
+      return new DirectoryEntry(meant.inode(), position == 0 ? "." : "..", type);
     }
     return new DirectoryEntry(status.inode(), status.name(), Modes.entryType(status.type()));
   }

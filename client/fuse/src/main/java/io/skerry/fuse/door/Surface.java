@@ -141,18 +141,22 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
   /// How it looks here, with what was written and is not yet committed.
   NodeAttributes attributes(Node node, FileStatus status) {
     Optional<OpenedFile> file = opened.of(node);
-    Instant mtime = file.flatMap(OpenedFile::changed).orElse(status.mtime());
-    return new NodeAttributes(
-        status.inode(),
-        file.map(open -> open.size(status.size())).orElse(status.size()),
-        Modes.bits(status.type()) | status.mode(),
-        file.filter(OpenedFile::gone).isPresent() ? 0 : status.links(),
-        status.uid(),
-        status.gid(),
-        Modes.toKernel(status.device()),
-        status.atime(),
-        mtime.isBefore(status.mtime()) ? status.mtime() : mtime,
-        status.ctime());
+    Optional<Instant> written = file.flatMap(OpenedFile::changed);
+    NodeAttributes told =
+        new NodeAttributes(
+            status.inode(),
+            file.map(open -> open.size(status.size())).orElse(status.size()),
+            file.map(open -> open.storedBytes(status)).orElse(status.storedBytes()),
+            Modes.bits(status.type()) | status.mode(),
+            file.filter(OpenedFile::gone).isPresent() ? 0 : status.links(),
+            status.uid(),
+            status.gid(),
+            Modes.toKernel(status.device()),
+            status.atime(),
+            written.filter(status.mtime()::isBefore).orElse(status.mtime()),
+            written.filter(status.ctime()::isBefore).orElse(status.ctime()));
+    node.told(told);
+    return told;
   }
 
   /// Answers with what a name leads to.

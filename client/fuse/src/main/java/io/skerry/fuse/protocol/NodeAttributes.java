@@ -4,11 +4,13 @@ import java.time.Instant;
 
 /// What the kernel is told of a node.
 ///
+/// @param storedBytes of the size, those that are not known to lie in holes
 /// @param mode permission bits and type
 /// @param device of a device, as the kernel writes device numbers
 public record NodeAttributes(
     long inode,
     long size,
+    long storedBytes,
     int mode,
     int links,
     int uid,
@@ -16,4 +18,10 @@ public record NodeAttributes(
     int device,
     Instant atime,
     Instant mtime,
-    Instant ctime) {}
+    Instant ctime) {
+  /// The same when its last name is gone.
+  public NodeAttributes unlinked() {
+    return new NodeAttributes(
+        inode, size, storedBytes, mode, 0, uid, gid, device, atime, mtime, ctime);
+  }
+}

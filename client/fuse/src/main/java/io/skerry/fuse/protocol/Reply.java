@@ -185,7 +185,7 @@ public final class Reply {
     Instant atime = of.atime();
     Instant mtime = of.mtime();
     Instant ctime = of.ctime();
-    int64(of.inode()).int64(of.size()).int64(Math.ceilDiv(of.size(), BLOCK_BYTES));
+    int64(of.inode()).int64(of.size()).int64(Math.ceilDiv(of.storedBytes(), BLOCK_BYTES));
     int64(atime.getEpochSecond()).int64(mtime.getEpochSecond()).int64(ctime.getEpochSecond());
     int32(atime.getNano()).int32(mtime.getNano()).int32(ctime.getNano());
     int32(of.mode()).int32(of.links()).int32(of.uid()).int32(of.gid());

@@ -1,5 +1,6 @@
 package io.skerry.fuse.tree;
 
+import io.skerry.fuse.protocol.NodeAttributes;
 import io.skerry.proto.types.FileType;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -23,6 +24,8 @@ public final class Node {
   /// Of the content of which the kernel has nothing older or newer; 0: it may have.
   private volatile long pagesVersion;
 
+  private volatile Optional<NodeAttributes> told = Optional.empty();
+
   long lookups;
   int children;
   int opens;
@@ -43,6 +46,19 @@ public final class Node {
   /// The kernel may answer with its attributes until then.
   public void keptUntil(long nanos) {
     keptUntilNanos = nanos;
+  }
+
+  /// The kernel is told these. They are kept of what programs can have open though the service
+  /// holds nothing for them.
+  public void told(NodeAttributes attributes) {
+    if (type == FileType.DIRECTORY || type == FileType.FIFO) {
+      told = Optional.of(attributes);
+    }
+  }
+
+  /// What the kernel was told last; empty unless it is a directory or a fifo.
+  public Optional<NodeAttributes> told() {
+    return told;
   }
 
   /// Which version of the content the kernel's pages are of; 0: not of one.

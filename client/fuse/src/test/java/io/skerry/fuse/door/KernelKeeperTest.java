@@ -80,7 +80,8 @@ final class KernelKeeperTest {
         Optional.empty(),
         inode,
         0,
-        false);
+        false,
+        0);
   }
 
   private Node file(String name, long inode) throws Exception {

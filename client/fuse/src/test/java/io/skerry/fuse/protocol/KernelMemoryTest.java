@@ -20,7 +20,8 @@ final class KernelMemoryTest {
   private static final int ATTRIBUTE_NANOS = 52;
   private static final int KNOWN_NANOS = 24;
   private static final NodeAttributes FILE =
-      new NodeAttributes(77, 5, 0100644, 1, 1, 1, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
+      new NodeAttributes(
+          77, 5, 5, 0100644, 1, 1, 1, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
 
   private final Sink sink = new Sink();
   private final KernelMemory memory = new KernelMemory(sink);

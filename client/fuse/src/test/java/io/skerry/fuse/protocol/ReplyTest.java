@@ -16,6 +16,7 @@ final class ReplyTest {
       new NodeAttributes(
           77,
           1025,
+          1025,
           0100640,
           2,
           1000,

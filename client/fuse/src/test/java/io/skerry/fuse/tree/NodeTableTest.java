@@ -49,7 +49,8 @@ final class NodeTableTest {
         Optional.empty(),
         inode,
         0,
-        false);
+        false,
+        0);
   }
 
   private static String by(long inode) throws SkerryException {

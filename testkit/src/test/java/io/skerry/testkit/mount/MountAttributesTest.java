@@ -1,0 +1,90 @@
+package io.skerry.testkit.mount;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/// What `stat` says of files that are sparse, very old, or gone, and what programs make of it.
+class MountAttributesTest extends MountScene {
+  @Test
+  void holesHaveNoBlocksSoCopiesKeepThem() throws Exception {
+    String script =
+        """
+        truncate -s 1T image; stat -c %b image
+        for at in 0 100000 268435455; do
+          head -c 4096 /dev/urandom | dd of=image bs=4096 seek=$at conv=notrunc status=none
+        done
+        tar cSf image.tar image; mkdir out; tar xf image.tar -C out
+        stat -c %b image out/image
+        """;
+    // Without the count `tar` would read a tebibyte.
+    assertEquals("0\n24\n24", shell(folder("one"), "set -e; " + script));
+    assertEquals(3 * 4_096, files().stat(remote + "/out/image").storedBytes());
+    files().punchHole(remote + "/image", 0, 1_024);
+    assertEquals("22", shell(folder("one"), "stat -c %b image"));
+  }
+
+  @Test
+  void whatIsNotCommittedYetIsNoHole() throws Exception {
+    String script =
+        """
+        f = os.open('file', os.O_CREAT | os.O_RDWR)
+        os.ftruncate(f, 1 << 20)
+        before = os.fstat(f).st_blocks
+        os.pwrite(f, b'x' * 512, 4096)
+        waiting = os.fstat(f)
+        os.fsync(f)
+        print(before, waiting.st_blocks > 0, waiting.st_ctime_ns >= waiting.st_mtime_ns)
+        print(os.fstat(f).st_blocks)
+        """;
+    assertEquals("0 True True\n1", python(folder("one"), script));
+  }
+
+  @Test
+  void aTimeThatCannotBeKeptBecomesTheNearestAndCostsNoContent() throws Exception {
+    String script =
+        """
+        for name, time in ('early', -11644473600), ('late', 1 << 40):
+          f = os.open(name, os.O_CREAT | os.O_WRONLY)
+          os.write(f, b'x')
+          os.utime(f, (time, time))
+          os.close(f)
+          print(os.stat(name).st_mtime_ns // 10**9)
+        """;
+    assertEquals("-9223372036\n9223372036", python(folder("one"), script));
+    assertArrayEquals(new byte[] {'x'}, stored("early"));
+  }
+
+  @Test
+  void directoriesAndFifosThatAreOpenOutliveTheirNames() throws Exception {
+    String script =
+        """
+        os.mkdir('removed', 0o710); os.mkdir('replaced', 0o711); os.mkdir('new')
+        os.mkfifo('fifo', 0o600)
+        held = [os.open(name, os.O_RDONLY | os.O_NONBLOCK) for name in ('removed', 'replaced', 'fifo')]
+        os.rmdir('removed'); os.rename('new', 'replaced'); os.unlink('fifo')
+        print(*['%o %d' % (os.fstat(f).st_mode, os.fstat(f).st_nlink) for f in held])
+        print(os.listdir(held[0]), os.path.exists('removed'), os.path.exists('fifo'))
+        """;
+    assertEquals("40710 0 40711 0 10600 0\n[] False False", python(folder("one"), script));
+  }
+
+  @Test
+  void aListingGivesTheNumberOfItsParent() throws Exception {
+    Path folder = folder("one");
+    Files.createDirectory(folder.resolve("inner"));
+    String script =
+        """
+        libc.opendir.restype = ctypes.c_void_p
+        libc.readdir.restype = ctypes.POINTER(ctypes.c_uint64)
+        listing = ctypes.c_void_p(libc.opendir(b'inner'))
+        print(libc.readdir(listing)[0], libc.readdir(listing)[0])
+        """;
+    assertEquals(
+        files().stat(remote + "/inner").inode() + " " + files().stat(remote).inode(),
+        python(folder, script));
+  }
+}
