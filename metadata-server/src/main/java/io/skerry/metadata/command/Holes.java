@@ -8,17 +8,17 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Keeps count of the holes of files, from what one command does to their sizes and extents. The
 /// count is never too high: holes that an older server has made or forgotten are missing, and are
 /// not taken off again (ADR 0136).
 final class Holes {
   /// By how many bytes the extents of each file have grown.
-  private final Map<RowKey<Inode>, Long> filled = new HashMap<>();
+  private final Map<RowKey<Inode>, Long> filled = new TreeMap<>();
 
   /// @param bytes negative for an extent that goes
   void fill(Extent extent, long bytes) {
