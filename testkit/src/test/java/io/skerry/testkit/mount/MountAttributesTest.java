@@ -64,7 +64,8 @@ class MountAttributesTest extends MountScene {
         """
         os.mkdir('removed', 0o710); os.mkdir('replaced', 0o711); os.mkdir('new')
         os.mkfifo('fifo', 0o600)
-        held = [os.open(name, os.O_RDONLY | os.O_NONBLOCK) for name in ('removed', 'replaced', 'fifo')]
+        names = 'removed', 'replaced', 'fifo'
+        held = [os.open(name, os.O_RDONLY | os.O_NONBLOCK) for name in names]
         os.rmdir('removed'); os.rename('new', 'replaced'); os.unlink('fifo')
         print(*['%o %d' % (os.fstat(f).st_mode, os.fstat(f).st_nlink) for f in held])
         print(os.listdir(held[0]), os.path.exists('removed'), os.path.exists('fifo'))
