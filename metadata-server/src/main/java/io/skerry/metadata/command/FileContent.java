@@ -6,12 +6,10 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -82,28 +80,22 @@ final class FileContent {
     if (start >= file.size()) {
       return 0; // nothing lies beyond the end, and most writes begin there
     }
-    // An extent lies in one chunk, so none that begins further ahead can reach into the range.
-    long first = Math.max(seam <= start ? seam : 0, start - SealedLayout.CHUNK_BYTES_MAX);
-    RowRange<Extent> range = Extent.from(file.namespace(), file.id(), first);
+    ExtentSearch search = new ExtentSearch(state, file, start, seam);
     int taken = 0;
     for (int size = PAGE_MIN; ; size = Math.min(2 * size, PAGE_MAX)) {
-      List<Extent> page = state.scan(range, size);
-      for (Extent extent : page) {
+      for (Extent extent : search.next(size)) {
         if (extent.offset() >= end) {
           return taken;
         }
-        if (extent.end() > start) {
-          step.take(extent);
-          taken++;
-        }
+        step.take(extent);
+        taken++;
       }
-      if (page.size() < size) {
+      if (search.ended()) {
         return taken;
       }
       if (taken > extentsMax) {
         throw tooMany();
       }
-      range = range.after(page.get(page.size() - 1).key());
     }
   }
 

@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.CodedChunks;
+import io.skerry.metadata.command.ExtentSearch;
 import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.Kinds;
 import io.skerry.metadata.command.PathWalk;
@@ -15,13 +16,11 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -111,19 +110,9 @@ public record OpenForRead(
 
   private List<Extent> extents(StateReader state, Inode file, int wanted) {
     List<Extent> extents = new ArrayList<>();
-    // An extent lies in one chunk, so none that begins further ahead can reach the offset.
-    long first = Math.max(0, fromOffset - SealedLayout.CHUNK_BYTES_MAX);
-    RowRange<Extent> range = Extent.from(file.namespace(), file.id(), first);
-    while (extents.size() < wanted) {
-      List<Extent> page = state.scan(range, wanted);
-      page.stream()
-          .filter(extent -> extent.end() > fromOffset)
-          .limit(wanted - extents.size())
-          .forEach(extents::add);
-      if (page.size() < wanted) {
-        break;
-      }
-      range = range.after(page.get(page.size() - 1).key());
+    ExtentSearch search = new ExtentSearch(state, file, fromOffset, /* seam= */ 0);
+    while (extents.size() < wanted && !search.ended()) {
+      extents.addAll(search.next(wanted - extents.size()));
     }
     return extents;
   }

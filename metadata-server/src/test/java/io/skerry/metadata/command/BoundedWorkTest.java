@@ -12,6 +12,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
@@ -102,6 +103,20 @@ class BoundedWorkTest {
     changes.add(new Change.Put(chunk.withLiveBytes(extents)));
     changes.add(new Change.Put(scene.stat("f").withContent(extents, 0, 0)));
     scene.store().commit(scene.store().appliedIndex() + 1, changes);
+  }
+
+  @Test
+  void aPlaceAmongManyPiecesIsFoundWithoutThoseBeforeIt() throws Exception {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    shatter(file, 50_000);
+
+    assertInstanceOf(Outcome.Done.class, counted(pieces(session, 1, 40_000, 1)));
+    OpenForRead read = new OpenForRead(ALICE, at("f"), 40_000, 1, 0);
+    assertEquals(40_000, read.answer(new Counting()).extents().getFirst().offset());
+
+    assertTrue(rows < 300, rows + " rows");
   }
 
   @Test
