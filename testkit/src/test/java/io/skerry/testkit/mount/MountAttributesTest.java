@@ -1,5 +1,6 @@
 package io.skerry.testkit.mount;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -31,7 +32,7 @@ class MountAttributesTest extends MountScene {
   void whatIsNotCommittedYetIsNoHole() throws Exception {
     String script =
         """
-        f = os.open('file', os.O_CREAT | os.O_RDWR)
+        f = os.open('file', os.O_CREAT | os.O_WRONLY)
         os.ftruncate(f, 1 << 20)
         before = os.fstat(f).st_blocks
         os.pwrite(f, b'x' * 512, 4096)
@@ -41,6 +42,24 @@ class MountAttributesTest extends MountScene {
         print(os.fstat(f).st_blocks)
         """;
     assertEquals("0 True True\n1", python(folder("one"), script));
+  }
+
+  @Test
+  void whatIsWrittenThroughAMappingIsNoHole() throws Exception {
+    shell(folder("one"), "truncate -s 1M image");
+    String script =
+        """
+        import mmap
+        looks = os.open('image', os.O_RDONLY)
+        before = os.fstat(looks).st_blocks
+        f = os.open('image', os.O_RDWR)
+        pages = mmap.mmap(f, 0)
+        pages[8192:8196] = b'data'
+        print(before, os.fstat(looks).st_blocks, os.lseek(looks, 8192, os.SEEK_DATA))
+        """;
+    assertEquals("0 2048 8192", python(folder("one"), script));
+    await("the end of the mapping to count")
+        .until(() -> shell(folder("one"), "stat -c %b image").equals("8"));
   }
 
   @Test

@@ -133,7 +133,8 @@ public final class OpenedFile {
 
   /// The same without holes, and never too little: `tar` does not read a file without blocks.
   public synchronized long storedBytes(FileStatus told) {
-    return clean() ? hold.known().orElse(told).storedBytes() : size(told.size());
+    boolean known = clean() && node.mappers() == 0;
+    return known ? hold.known().orElse(told).storedBytes() : size(told.size());
   }
 
   /// Whether it is open for writing.

@@ -70,6 +70,11 @@ final class ContentOperations {
           file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
     }
 
+    /// 1 if the file may be mapped for writing through it, else 0.
+    int mappers() {
+      return reads.isPresent() && writes && !direct ? 1 : 0;
+    }
+
     void requireReads() throws SkerryException, FuseFailure {
       reads.orElseThrow(() -> new FuseFailure(Errno.EBADF)).require();
     }
@@ -111,12 +116,17 @@ final class ContentOperations {
       ahead.opens(surface.files(), node);
     }
     OpenedFile file = opened.open(surface.files(), node, reads, writes);
-    answer(Handle.of(file, surface.files(), reads, writes, open.flags()), reply);
+    Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
+    answer(handle, reply);
+    if (handle.mappers() > 0) {
+      reply.outdateAttributes(node.id()); // they may show holes
+    }
   }
 
   private void answer(Handle handle, Reply reply) {
     long number = lastHandle.incrementAndGet();
     handles.put(number, handle);
+    handle.file().node().addMappers(handle.mappers());
     int kept = handle.file().keepsPages() ? OpenFlags.KEEP_PAGES : 0;
     reply.opened(number, handle.direct() ? OpenFlags.DIRECT : kept);
   }
@@ -203,8 +213,19 @@ final class ContentOperations {
     return handle.file().truncate(handle.opener(), size);
   }
 
+  /// Where another program may have filled holes through a mapping, all is data (ADR 0136).
   void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseFailure {
-    reply.int64(handle(seek.handle()).file().seek(seek.offset(), seek.hole()));
+    Handle handle = handle(seek.handle());
+    OpenedFile file = handle.file();
+    if (file.node().mappers() == handle.mappers()) {
+      reply.int64(file.seek(seek.offset(), seek.hole()));
+      return;
+    }
+    long size = file.size(0);
+    if (seek.offset() < 0 || seek.offset() >= size) {
+      throw new FuseFailure(Errno.ENXIO);
+    }
+    reply.int64(seek.hole() ? size : seek.offset());
   }
 
   void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseFailure {
@@ -278,6 +299,7 @@ final class ContentOperations {
       throw new FuseFailure(Errno.EBADF);
     }
     OpenedFile file = handle.file();
+    file.node().addMappers(-handle.mappers());
     try {
       unlock(handle);
     } finally {

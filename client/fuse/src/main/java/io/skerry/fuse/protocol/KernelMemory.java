@@ -31,6 +31,9 @@ public final class KernelMemory {
 
   /// Sends an answer that allows something only if nothing was taken back since it was looked for.
   void send(Wire own, Reply reply, long unique, int error) throws IOException {
+    if (error == 0 && reply.outdated() != 0) {
+      forgetAttributes(reply.outdated());
+    }
     if (error != 0 || !reply.keeps()) {
       own.write(reply.finished(unique, error));
       return;

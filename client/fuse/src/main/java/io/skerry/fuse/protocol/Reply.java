@@ -27,6 +27,7 @@ public final class Reply {
   private final Signals signals;
   private long end = HEADER;
   private long invalidated;
+  private long outdated;
   private long moment;
 
   /// Until when the kernel may keep the attributes that are written next.
@@ -59,6 +60,7 @@ public final class Reply {
   void clear(long now) {
     end = HEADER;
     invalidated = 0;
+    outdated = 0;
     moment = now;
     keepsAttributes = false;
     keptAt = 0;
@@ -99,6 +101,16 @@ public final class Reply {
   /// What the kernel has of the content of a node is old; it is told before it gets the answer.
   public void invalidate(long node) {
     invalidated = node;
+  }
+
+  /// The same for the attributes alone, for which the kernel waits for nothing.
+  public void outdateAttributes(long node) {
+    outdated = node;
+  }
+
+  /// That node, or 0.
+  long outdated() {
+    return outdated;
   }
 
   /// What the kernel is to be told first, if anything. Uses the place of the answer, which must not

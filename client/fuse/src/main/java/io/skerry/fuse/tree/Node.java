@@ -26,6 +26,8 @@ public final class Node {
 
   private volatile Optional<NodeAttributes> told = Optional.empty();
 
+  private int mappers;
+
   long lookups;
   int children;
   int opens;
@@ -68,6 +70,17 @@ public final class Node {
 
   public void pagesAre(long version) {
     pagesVersion = version;
+  }
+
+  /// Handles through which it may be mapped for writing. The kernel does not tell of mappings, and
+  /// sends what is changed in one when it likes, at the latest before the handle ends.
+  public synchronized int mappers() {
+    return mappers;
+  }
+
+  /// Such handles were opened, or ended if the number is negative.
+  public synchronized void addMappers(int number) {
+    mappers += number;
   }
 
   /// By which the kernel knows it.
