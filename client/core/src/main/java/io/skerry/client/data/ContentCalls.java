@@ -247,10 +247,14 @@ public final class ContentCalls {
         OpenFileRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build());
   }
 
+  /// For who follows the versions of a file: he opens it again after each commit.
+  private static OpenFileRequest.Builder briefly(FileRef file) {
+    return OpenFileRequest.newBuilder().setFile(file).setExtentsMax(ExtentPages.FEW);
+  }
+
   /// Opens it so that the service holds it from this moment.
   OpenFileReply openHeld(RemotePath path) throws SkerryException {
-    OpenFileRequest request =
-        OpenFileRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build();
+    OpenFileRequest request = briefly(path.reference(Links.FOLLOW)).build();
     return calls.queryInSession(
         path,
         NamespaceServiceGrpc.getOpenFileMethod(),
@@ -264,7 +268,8 @@ public final class ContentCalls {
   OpenFileReply open(RemotePath path, long inode, ByteString held, Fresh fresh)
       throws SkerryException {
     try {
-      OpenFileReply reply = open(path);
+      OpenFileReply reply =
+          calls.query(path, Cacheable.OPEN, briefly(path.reference(Links.FOLLOW)).build());
       if (reply.getAttributes().getInode() == inode) {
         return reply;
       }
@@ -275,13 +280,10 @@ public final class ContentCalls {
         throw e;
       }
     }
-    OpenFileRequest.Builder byNumber = OpenFileRequest.newBuilder().setFile(reference(path, inode));
+    OpenFileRequest.Builder byNumber = briefly(reference(path, inode));
     try {
       FileRef proven = reference(path, inode).toBuilder().setHandle(held).build();
-      return calls.query(
-          path,
-          NamespaceServiceGrpc.getOpenFileMethod(),
-          OpenFileRequest.newBuilder().setFile(proven).build());
+      return calls.query(path, NamespaceServiceGrpc.getOpenFileMethod(), briefly(proven).build());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED
           && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
@@ -304,32 +306,34 @@ public final class ContentCalls {
 
   /// Further extents, or fresh grants, of the version that is open, by a handle that has not
   /// expired.
-  OpenFileReply further(RemotePath path, FileStatus status, long fromOffset, ByteString handle)
+  OpenFileReply further(RemotePath path, FileStatus status, WantedPage wanted, ByteString handle)
       throws SkerryException {
-    return reopen(path, status, fromOffset, reference(path, status.inode()), handle);
+    return reopen(path, status, wanted, reference(path, status.inode()), handle);
   }
 
   /// The same by a handle of any age, if the way to the file is still open; brings a new handle.
-  OpenFileReply renew(RemotePath path, FileStatus status, long fromOffset, ByteString handle)
+  OpenFileReply renew(RemotePath path, FileStatus status, WantedPage wanted, ByteString handle)
       throws SkerryException {
     FileRef file = reference(path, status.inode()).toBuilder().setHandle(handle).build();
-    return reopen(path, status, fromOffset, file, ByteString.EMPTY);
+    return reopen(path, status, wanted, file, ByteString.EMPTY);
   }
 
   /// The same by the path, which may lead to something else by now.
-  OpenFileReply again(RemotePath path, FileStatus status, long fromOffset) throws SkerryException {
-    return reopen(path, status, fromOffset, path.reference(Links.FOLLOW), ByteString.EMPTY);
+  OpenFileReply again(RemotePath path, FileStatus status, WantedPage wanted)
+      throws SkerryException {
+    return reopen(path, status, wanted, path.reference(Links.FOLLOW), ByteString.EMPTY);
   }
 
   private OpenFileReply reopen(
-      RemotePath path, FileStatus status, long fromOffset, FileRef file, ByteString handle)
+      RemotePath path, FileStatus status, WantedPage wanted, FileRef file, ByteString handle)
       throws SkerryException {
     return calls.query(
         path,
         NamespaceServiceGrpc.getOpenFileMethod(),
         OpenFileRequest.newBuilder()
             .setFile(file)
-            .setFromOffset(fromOffset)
+            .setFromOffset(wanted.from())
+            .setExtentsMax(wanted.extents())
             .setExpectedVersion(status.version())
             .setReadHandle(handle)
             .build());

@@ -13,9 +13,7 @@ import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +25,11 @@ import java.util.function.BooleanSupplier;
 
 /// Reads one version of a file, from any position and from any thread.
 public final class ContentReader {
-  private static final int PAGES_KEPT = 4;
-
   private final DataContext context;
   private final RemotePath path;
   private final FileStatus status;
   private final ReadHold hold;
-  private final Deque<ExtentPage> pages = new ArrayDeque<>();
+  private final ExtentPages pages = new ExtentPages();
   private final ReadStreak streak = new ReadStreak();
 
   /// What threads wait for, so that closing ends their waiting; and whether their stream is closed.
@@ -50,7 +46,7 @@ public final class ContentReader {
     this.path = path;
     this.status = status;
     this.hold = new ReadHold(context, path, status, opened, this::told);
-    pages.add(ExtentPage.of(path, opened, 0));
+    pages.keep(ExtentPage.of(path, opened, 0));
   }
 
   /// One round trip: attributes, extents, keys, capabilities and addresses.
@@ -254,39 +250,28 @@ public final class ContentReader {
   }
 
   private synchronized ExtentPage page(long position) throws SkerryException {
-    for (ExtentPage page : pages) {
-      if (page.covers(position)) {
-        return page;
-      }
+    Optional<ExtentPage> kept = pages.first(page -> page.covers(position));
+    if (kept.isPresent()) {
+      return kept.get();
     }
     // One whose grants are old is loaded again as it was, lest others push its beginning out.
-    long from =
-        pages.stream()
-            .filter(page -> page.reaches(position))
-            .mapToLong(ExtentPage::from)
-            .findFirst()
-            .orElse(position);
-    ExtentPage loaded = load(from);
-    keep(loaded);
-    if (!loaded.reaches(position)) {
-      loaded = load(position);
-      keep(loaded);
+    Optional<ExtentPage> old = pages.first(page -> page.reaches(position));
+    if (old.isPresent()) {
+      ExtentPage again = load(old.get().from(), ExtentPages.wantedAgain(old.get()));
+      pages.keep(again);
+      if (again.reaches(position)) {
+        return again;
+      }
     }
+    ExtentPage loaded = load(position, pages.wantedAt(position));
+    pages.keep(loaded);
     return loaded;
   }
 
-  private void keep(ExtentPage loaded) {
-    pages.removeIf(page -> page.from() == loaded.from());
-    pages.addFirst(loaded);
-    while (pages.size() > PAGES_KEPT) {
-      pages.removeLast();
-    }
-  }
-
-  private ExtentPage load(long position) throws SkerryException {
+  private ExtentPage load(long position, int extents) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = hold.load(position);
+      reply = hold.load(new WantedPage(position, extents));
     } catch (SkerryException e) {
       if (hold.gone()) {
         return loadGone(position);
@@ -303,12 +288,7 @@ public final class ContentReader {
 
   /// The version is gone: what was loaded of it can be read as long as its chunks are kept.
   private ExtentPage loadGone(long position) throws SkerryException {
-    for (ExtentPage page : pages) {
-      if (page.reaches(position)) {
-        return renewed(page);
-      }
-    }
-    throw changed();
+    return renewed(pages.first(page -> page.reaches(position)).orElseThrow(this::changed));
   }
 
   private ExtentPage renewed(ExtentPage page) throws SkerryException {
@@ -339,15 +319,13 @@ public final class ContentReader {
     renewalWaits.set(false);
     List<ExtentPage> held;
     synchronized (this) {
-      held = pages.stream().filter(page -> !closed && hold.lapses(page)).toList();
+      held = pages.all(page -> !closed && hold.lapses(page));
     }
     for (ExtentPage page : held) {
       try {
         ExtentPage renewed = hold.renewed(page);
         synchronized (this) {
-          if (pages.removeIf(other -> other.equals(page))) {
-            pages.addFirst(renewed);
-          }
+          pages.replace(page, renewed);
         }
       } catch (SkerryException e) {
         // It is stated again soon; a read that fails meanwhile says why.
@@ -357,15 +335,12 @@ public final class ContentReader {
 
   /// Of the ranges that were fetched ahead and have failed together, the first asks for all.
   private synchronized boolean placedAnew(FileRange range) {
-    return pages.stream().anyMatch(page -> page.newerThan(range));
+    return pages.first(page -> page.newerThan(range)).isPresent();
   }
 
   /// The next read asks for fresh locations and grants.
   private synchronized void forget(long position) {
-    List<ExtentPage> kept =
-        pages.stream().map(page -> page.covers(position) ? page.expired() : page).toList();
-    pages.clear();
-    pages.addAll(kept);
+    pages.expire(position);
   }
 
   private SkerryException changed() {

@@ -100,13 +100,13 @@ final class ReadHold implements OpenFiles.Open {
 
   /// @throws SkerryException VERSION_CONFLICT if the version is gone, or the path leads to another
   ///   file now
-  synchronized OpenFileReply load(long fromOffset) throws SkerryException {
+  synchronized OpenFileReply load(WantedPage wanted) throws SkerryException {
     if (gone) {
       throw conflict();
     }
     if (handleUsable()) {
       try {
-        return byHandle(fromOffset);
+        return byHandle(wanted);
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
           throw e;
@@ -115,13 +115,13 @@ final class ReadHold implements OpenFiles.Open {
       }
     }
     try {
-      return byPath(fromOffset);
+      return byPath(wanted);
     } catch (SkerryException e) {
       if (!ELSEWHERE.contains(e.errorCode()) || handle.isEmpty()) {
         throw e;
       }
       ask(e);
-      return handleUsable() ? byHandle(fromOffset) : byNumber(fromOffset, e);
+      return handleUsable() ? byHandle(wanted) : byNumber(wanted, e);
     }
   }
 
@@ -142,10 +142,10 @@ final class ReadHold implements OpenFiles.Open {
   }
 
   /// The caller's own rights count, not those of the client, which may act for him.
-  private OpenFileReply byNumber(long fromOffset, SkerryException elsewhere)
+  private OpenFileReply byNumber(WantedPage wanted, SkerryException elsewhere)
       throws SkerryException {
     try {
-      OpenFileReply reply = calls().renew(path, status, fromOffset, handle);
+      OpenFileReply reply = calls().renew(path, status, wanted, handle);
       keep(reply);
       return reply;
     } catch (SkerryException e) {
@@ -154,9 +154,9 @@ final class ReadHold implements OpenFiles.Open {
     }
   }
 
-  private OpenFileReply byHandle(long fromOffset) throws SkerryException {
+  private OpenFileReply byHandle(WantedPage wanted) throws SkerryException {
     try {
-      return calls().further(path, status, fromOffset, handle);
+      return calls().further(path, status, wanted, handle);
     } catch (SkerryException e) {
       gone |= e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.VERSION_CONFLICT;
       throw e;
@@ -167,16 +167,16 @@ final class ReadHold implements OpenFiles.Open {
     return !handle.isEmpty() && ElapsedTime.nanos() - handleGivenNanos < handleUsableNanos;
   }
 
-  private OpenFileReply byPath(long fromOffset) throws SkerryException {
+  private OpenFileReply byPath(WantedPage wanted) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = calls().renew(path, status, fromOffset, handle);
+      reply = calls().renew(path, status, wanted, handle);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED
           && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
         throw e;
       }
-      reply = calls().again(path, status, fromOffset);
+      reply = calls().again(path, status, wanted);
     }
     if (reply.getAttributes().getInode() != status.inode()) {
       throw conflict();
@@ -189,7 +189,8 @@ final class ReadHold implements OpenFiles.Open {
   ExtentPage renewed(ExtentPage page) throws SkerryException {
     if (!gone()) {
       try {
-        return ExtentPage.of(path, load(page.from()), page.from());
+        WantedPage same = new WantedPage(page.from(), ExtentPages.wantedAgain(page));
+        return ExtentPage.of(path, load(same), page.from());
       } catch (SkerryException e) {
         if (!gone()) {
           throw e;
