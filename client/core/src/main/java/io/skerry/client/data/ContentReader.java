@@ -37,6 +37,10 @@ public final class ContentReader {
 
   private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean renewalWaits = new AtomicBoolean();
+
+  /// The beginnings of pages for which a call to hold their chunks waits or is under way.
+  private final Set<Long> beingHeld = ConcurrentHashMap.newKeySet();
+
   private volatile boolean closed;
 
   private ContentReader(
@@ -307,29 +311,49 @@ public final class ContentReader {
   /// Holding chunks cannot wait. Asking where they lie now can, and may be due for every open file.
   private void told() {
     if (hold.gone()) {
-      keepWhatLapses();
+      lapsing().forEach(this::holdChunks);
     } else if (!renewalWaits.getAndSet(true)) {
-      context.open().later(this::keepWhatLapses);
+      context
+          .open()
+          .later(
+              () -> {
+                renewalWaits.set(false);
+                lapsing().forEach(this::keep);
+              });
+    }
+  }
+
+  private synchronized List<ExtentPage> lapsing() {
+    return pages.all(page -> !closed && hold.lapses(page));
+  }
+
+  private void holdChunks(ExtentPage page) {
+    if (beingHeld.add(page.from())) {
+      Runnable call =
+          () -> {
+            try {
+              keep(page);
+            } finally {
+              beingHeld.remove(page.from());
+            }
+          };
+      context.open().holdChunks(hold, call);
     }
   }
 
   /// States again, while the version is gone, that its chunks are read. Of a version that is still
   /// there and lies in other chunks now these are asked for.
-  private void keepWhatLapses() {
-    renewalWaits.set(false);
-    List<ExtentPage> held;
-    synchronized (this) {
-      held = pages.all(page -> !closed && hold.lapses(page));
+  private void keep(ExtentPage page) {
+    if (closed) {
+      return;
     }
-    for (ExtentPage page : held) {
-      try {
-        ExtentPage renewed = hold.renewed(page);
-        synchronized (this) {
-          pages.replace(page, renewed);
-        }
-      } catch (SkerryException e) {
-        // It is stated again soon; a read that fails meanwhile says why.
+    try {
+      ExtentPage renewed = hold.renewed(page);
+      synchronized (this) {
+        pages.replace(page, renewed);
       }
+    } catch (SkerryException e) {
+      // It is stated again soon; a read that fails meanwhile says why.
     }
   }
 

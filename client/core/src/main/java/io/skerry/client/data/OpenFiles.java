@@ -31,6 +31,9 @@ public final class OpenFiles implements AutoCloseable {
   private static final int FILES_AT_ONCE = 1_000;
   private static final int NAMESPACES_AT_ONCE = 64;
 
+  /// Of a namespace: at 280 ms they hold some 2,500 pages in time.
+  private static final int PAGES_AT_ONCE = 16;
+
   /// What is closed and not told ends by itself.
   private static final int CLOSED_MAX = 10_000;
 
@@ -59,6 +62,9 @@ public final class OpenFiles implements AutoCloseable {
 
   private final Set<String> beingTold = ConcurrentHashMap.newKeySet();
 
+  /// By namespace, as tellers are. One task for each page of an open file at most.
+  private final Map<String, ExecutorService> chunkHolders = new HashMap<>();
+
   private record File(String namespace, long inode) {
     static File of(Open open) {
       return new File(open.path().namespace(), open.inode());
@@ -84,8 +90,7 @@ public final class OpenFiles implements AutoCloseable {
     /// What the open was given, however old.
     ByteString handle();
 
-    /// What the service says of it now. Called by one thread at a time, which may wait for the
-    /// service.
+    /// What the service says of it now. Called by one thread at a time, for which others wait.
     void told(HeldFile held);
   }
 
@@ -212,6 +217,7 @@ public final class OpenFiles implements AutoCloseable {
           }
         }
       }
+      chunkHolders.keySet().retainAll(byNamespace.keySet()); // idle threads end by themselves
     }
     byNamespace.keySet().removeAll(busy);
     byNamespace.forEach(
@@ -267,6 +273,21 @@ public final class OpenFiles implements AutoCloseable {
     }
   }
 
+  /// Makes a call that holds chunks of a file soon, beside others of that kind.
+  void holdChunks(Open file, Runnable call) {
+    ExecutorService threads;
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      threads =
+          chunkHolders.computeIfAbsent(
+              file.path().namespace(),
+              any -> Timers.daemons("skerry-held-chunks", PAGES_AT_ONCE, Integer.MAX_VALUE));
+    }
+    Timers.runSomehow(threads, call);
+  }
+
   /// Tells of one file at once.
   HeldFile tell(Open file) throws SkerryException {
     HoldFilesReply reply = calls.hold(file.path().namespace(), List.of(file.handle()), List.of());
@@ -279,6 +300,7 @@ public final class OpenFiles implements AutoCloseable {
     teller.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
     tellers.shutdownNow();
     later.shutdownNow();
+    chunkHolders.values().forEach(ExecutorService::shutdownNow);
     open.clear();
   }
 }

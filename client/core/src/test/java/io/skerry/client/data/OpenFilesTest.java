@@ -1,5 +1,6 @@
 package io.skerry.client.data;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,10 +9,13 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedFiles;
 import io.skerry.proto.rpc.HoldFilesRequest;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -19,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class OpenFilesTest {
   private static final String PATH = "/demo/file";
-  private static final long LOOK_NANOS = 5_000_000;
+  private static final int PAGES = 4;
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Test
   void whatIsOpenIsToldUntilItIsClosed() throws Exception {
@@ -80,13 +85,51 @@ final class OpenFilesTest {
     }
   }
 
+  @Test
+  void p3ThePagesOfVersionsThatAreGoneAreHeldSideBySide() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      writePages(cluster);
+      try (FileReader one = cluster.skerry().files().open(PATH);
+          FileReader other = cluster.skerry().files().open(PATH)) {
+        assertArrayEquals(one.stream().readAllBytes(), other.stream().readAllBytes());
+
+        cluster.sessions().replaceVersions(2 * PAGES);
+
+        await(() -> cluster.sessions().gatherings() >= 3);
+      }
+    }
+  }
+
+  @Test
+  void p3FilesAreToldOfWhileChunksWaitToBeHeld() throws Exception {
+    try (PlayedCluster cluster = new PlayedCluster()) {
+      writePages(cluster);
+      try (FileReader reader = cluster.skerry().files().open(PATH)) {
+        assertEquals(reader.size(), reader.stream().readAllBytes().length);
+
+        cluster.sessions().replaceVersions(3 * PAGES); // never, unless calls for a page pile up
+        int told = cluster.sessions().holds().size();
+
+        await(() -> cluster.sessions().holds().size() > told + 20);
+        assertEquals(0, cluster.sessions().gatherings());
+      }
+    }
+  }
+
+  private static void writePages(PlayedCluster cluster) throws IOException {
+    cluster.files().holdFor(40);
+    cluster.files().chunkBytes(PlayedFiles.BLOCK_BYTES);
+    try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
+      writer.write(new byte[PAGES * 2 * PlayedFiles.BLOCK_BYTES]);
+    }
+    cluster.files().readByStrangers();
+  }
+
   private static HoldFilesRequest last(List<HoldFilesRequest> holds) {
     return holds.get(holds.size() - 1);
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(LOOK_NANOS); // the test's time limit ends a wait that is in vain
-    }
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(condition);
   }
 }

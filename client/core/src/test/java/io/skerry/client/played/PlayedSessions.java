@@ -1,8 +1,11 @@
 package io.skerry.client.played;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.EndSessionRequest;
 import io.skerry.proto.rpc.HeldFile;
+import io.skerry.proto.rpc.HoldChunksReply;
+import io.skerry.proto.rpc.HoldChunksRequest;
 import io.skerry.proto.rpc.HoldFilesReply;
 import io.skerry.proto.rpc.HoldFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
@@ -15,6 +18,7 @@ import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.SessionServiceGrpc.SessionServiceImplBase;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +31,9 @@ public final class PlayedSessions extends SessionServiceImplBase {
   private final List<HoldFilesRequest> holds = new CopyOnWriteArrayList<>();
   private final List<ReleaseAllocationsRequest> releases = new CopyOnWriteArrayList<>();
   private volatile String deaf = "";
+  private final List<ServerCallStreamObserver<HoldChunksReply>> gathered = new ArrayList<>();
+  private final AtomicInteger gatherings = new AtomicInteger();
+  private volatile int together;
   private final int leaseMillis;
   private volatile int restMillis;
   private volatile int expired;
@@ -77,6 +84,32 @@ public final class PlayedSessions extends SessionServiceImplBase {
     deaf = namespace;
   }
 
+  /// All versions that are open are gone. Calls that hold their chunks are answered when so many
+  /// wait at once.
+  public void replaceVersions(int calls) {
+    together = calls;
+  }
+
+  /// How often that has happened.
+  public int gatherings() {
+    return gatherings.get();
+  }
+
+  @Override
+  public synchronized void holdChunks(
+      HoldChunksRequest request, StreamObserver<HoldChunksReply> answer) {
+    gathered.removeIf(ServerCallStreamObserver::isCancelled);
+    gathered.add((ServerCallStreamObserver<HoldChunksReply>) answer);
+    if (gathered.size() == together) {
+      for (StreamObserver<HoldChunksReply> waiting : gathered) {
+        waiting.onNext(HoldChunksReply.getDefaultInstance());
+        waiting.onCompleted();
+      }
+      gathered.clear();
+      gatherings.incrementAndGet();
+    }
+  }
+
   public List<ReleaseAllocationsRequest> releases() {
     return releases;
   }
@@ -97,7 +130,7 @@ public final class PlayedSessions extends SessionServiceImplBase {
     HoldFilesReply.Builder reply = HoldFilesReply.newBuilder();
     request
         .getHandlesList()
-        .forEach(handle -> reply.addFiles(HeldFile.newBuilder().setCurrent(true)));
+        .forEach(handle -> reply.addFiles(HeldFile.newBuilder().setCurrent(together == 0)));
     holds.add(request);
     answer.onNext(reply.build());
     answer.onCompleted();
