@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /// A file open for reading and writing at any position. What is written is durable and visible to
 /// others when {@link #sync} or {@link #close} returns; the editor itself sees it at once, because
-/// it commits before it reads. Where two editors write the same bytes, the later commit wins. Safe
-/// from any thread; readers do not wait for each other.
+/// it commits before it reads those bytes, or behind the end. Where two editors write the same
+/// bytes, the later commit wins. Safe from any thread; readers do not wait for each other.
 public final class FileEditor implements Closeable {
   private final ContentEditor content;
   private final OpenLocks locks;

@@ -6,10 +6,10 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.SealedLayout;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
@@ -35,7 +35,7 @@ public record CommitFile(
   /// Size that no file exceeds: 1 EiB.
   public static final long FILE_BYTES_MAX = 1L << 60;
 
-  /// Chunks that one commit may bring.
+  /// Chunks that one commit may bring; each jump counts as one more.
   public static final int CHUNKS_MAX = 2_048;
 
   /// What the offsets of new chunks mean.
@@ -74,14 +74,21 @@ public record CommitFile(
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
     long base = where == Where.APPENDED ? file.size() : 0;
-    List<NewChunk> sorted = sorted(state, file, base);
+    List<Extent> sorted = sorted(state, file, base);
     FileContent content = new FileContent(state, file, nowNanos);
     if (where == Where.INSTEAD) {
       content.cut(0, Long.MAX_VALUE);
     }
     Inode committed = committed(file, sorted);
-    for (NewChunk chunk : sorted) {
-      add(state, content, chunk, committed.size());
+    ChunkIntake intake = new ChunkIntake(state, session, namespace, fileKey, nowNanos);
+    for (NewChunk chunk : chunks) {
+      intake.take(chunk, committed.size());
+    }
+    for (Extent extent : sorted) {
+      if (where != Where.INSTEAD) {
+        content.cover(extent.offset(), extent.end());
+      }
+      state.put(extent);
     }
     state.put(committed);
     return Outcome.done(committed.id().value(), committed.version());
@@ -97,10 +104,11 @@ public record CommitFile(
     }
   }
 
-  /// The new chunks by offset, if they make sense side by side.
-  private List<NewChunk> sorted(Overlay state, Inode file, long base) throws RejectedException {
-    if (chunks.size() > CHUNKS_MAX) {
-      throw invalid(chunks.size() + " chunks are more than " + CHUNKS_MAX);
+  /// The extents of the new chunks by offset, if they make sense side by side.
+  private List<Extent> sorted(Overlay state, Inode file, long base) throws RejectedException {
+    long count = chunks.stream().mapToLong(chunk -> 1L + chunk.jumps().size()).sum();
+    if (count > CHUNKS_MAX) {
+      throw invalid(count + " chunks and jumps are more than " + CHUNKS_MAX);
     }
     if (!chunks.isEmpty() && fileKey != file.fileKey()) {
       throw invalid("File key " + fileKey + " is not the key of the file");
@@ -108,46 +116,43 @@ public record CommitFile(
     if (!chunks.isEmpty() && FileKeys.lost(state, namespace, fileKey)) {
       throw new RejectedException(ErrorCode.KEY_DESTROYED); // nobody could read what was written
     }
-    List<NewChunk> sorted =
-        chunks.stream().sorted(Comparator.comparingLong(NewChunk::offset)).toList();
-    long end = 0;
-    for (NewChunk chunk : sorted) {
+    List<Extent> extents = new ArrayList<>();
+    for (NewChunk chunk : chunks) {
       if (chunk.length() < 1 || chunk.length() > SealedLayout.CHUNK_BYTES_MAX) {
         throw invalid("Chunk of " + chunk.length() + " bytes");
       }
-      if (chunk.offset() < end) {
-        throw invalid("Chunks overlap at offset " + chunk.offset());
+      extents.addAll(chunk.extents(namespace, inode));
+    }
+    extents.sort(Comparator.comparingLong(Extent::offset));
+    requireSideBySide(extents, base);
+    extents.replaceAll(extent -> FileContent.at(extent, file, base + extent.offset()));
+    return extents;
+  }
+
+  private static void requireSideBySide(List<Extent> sorted, long base) throws RejectedException {
+    long end = 0;
+    for (Extent extent : sorted) {
+      if (extent.length() < 1) {
+        throw invalid("The jumps of chunk " + extent.chunk() + " do not rise within it");
       }
-      if (chunk.offset() > FILE_BYTES_MAX - base - chunk.length()) {
+      if (extent.offset() < end) {
+        throw invalid("Chunks overlap at offset " + extent.offset());
+      }
+      if (extent.offset() > FILE_BYTES_MAX - base - extent.length()) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
-      end = chunk.offset() + chunk.length();
+      end = extent.end();
     }
-    if (base != 0) {
-      return sorted.stream().map(chunk -> chunk.at(base + chunk.offset())).toList();
-    }
-    return sorted;
   }
 
-  private void add(Overlay state, FileContent content, NewChunk chunk, long fileBytes)
-      throws RejectedException {
-    new ChunkIntake(state, session, namespace, fileKey, nowNanos).take(chunk, fileBytes);
-    if (where != Where.INSTEAD) {
-      content.cover(chunk.offset(), chunk.offset() + chunk.length());
-    }
-    state.put(new Extent(namespace, inode, chunk.offset(), chunk.chunk(), 0, chunk.length()));
-  }
-
-  private Inode committed(Inode file, List<NewChunk> sorted) {
+  private Inode committed(Inode file, List<Extent> sorted) {
     Inode changed = sorted.isEmpty() && where != Where.INSTEAD ? file : written(file, sorted);
     boolean gets = !given.equals(Given.NONE) && Permissions.ownerOrSuperuser(caller, file);
     return gets ? FileKeys.guarded(changed, withGiven(changed)) : changed;
   }
 
-  private Inode written(Inode file, List<NewChunk> sorted) {
-    NewChunk none = new NewChunk(0, new ChunkId(0, 0), 0, List.of());
-    NewChunk last = sorted.isEmpty() ? none : sorted.get(sorted.size() - 1);
-    long end = last.offset() + last.length();
+  private Inode written(Inode file, List<Extent> sorted) {
+    long end = sorted.isEmpty() ? 0 : sorted.getLast().end();
     long size = where == Where.INSTEAD ? end : Math.max(file.size(), end);
     // Nobody asks for more of an empty version, and most files are written once.
     boolean appended =

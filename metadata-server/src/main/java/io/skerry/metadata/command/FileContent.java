@@ -182,7 +182,8 @@ final class FileContent {
     return extents;
   }
 
-  private static Extent at(Extent extent, Inode file, long offset) {
+  /// The same bytes at another place.
+  static Extent at(Extent extent, Inode file, long offset) {
     return new Extent(
         file.namespace(), file.id(), offset, extent.chunk(), extent.chunkOffset(), extent.length());
   }

@@ -58,6 +58,9 @@ public record ReplaceExtents(
 
   /// The chunk is as long as the extents, and no hole of the file becomes zeros.
   private void requireSameBytes(long start, long end) throws RejectedException {
+    if (!chunk.jumps().isEmpty()) {
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The chunk has jumps");
+    }
     long bytes = extents.stream().mapToLong(Extent::length).sum();
     if (bytes != end - start || chunk.offset() != start || chunk.length() != bytes) {
       throw new RejectedException(

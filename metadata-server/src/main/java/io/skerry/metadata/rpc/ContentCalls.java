@@ -29,6 +29,7 @@ import io.skerry.proto.rpc.ConcatenateRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.FirstContent;
+import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.OpenForWriteRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
@@ -297,16 +298,21 @@ final class ContentCalls {
     for (io.skerry.proto.rpc.NewChunk chunk : shown) {
       long offset = Translation.size(chunk.getOffset());
       ChunkId id = Translation.chunk(chunk.getChunk());
-      chunks.add(
+      NewChunk whole =
           chunk.getSealed().isEmpty()
               ? new NewChunk(
                   offset,
                   id,
                   chunk.getLength(),
                   grants.verified(chunk.getReceiptsList(), access.rows()))
-              : new NewChunk(offset, id, chunk.getLength(), inline(chunk, place)));
+              : new NewChunk(offset, id, chunk.getLength(), inline(chunk, place));
+      chunks.add(whole.withJumps(chunk.getJumpsList().stream().map(ContentCalls::jump).toList()));
     }
     return chunks;
+  }
+
+  private static NewChunk.Jump jump(Jump shown) {
+    return new NewChunk.Jump(shown.getChunkOffset(), Translation.size(shown.getOffset()));
   }
 
   private static NewChunk.Inline inline(io.skerry.proto.rpc.NewChunk chunk, Access.Place place) {

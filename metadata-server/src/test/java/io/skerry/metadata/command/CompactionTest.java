@@ -186,6 +186,19 @@ final class CompactionTest {
     scene.rejected(ErrorCode.STALE, replacing(now.subList(0, 4), 20));
   }
 
+  @Test
+  void aWorkerScattersNoBytes() {
+    write(0, 10);
+    ChunkId id = scene.chunks(WORKER, worker, 1).get(0);
+    NewChunk chunk =
+        scene.written(worker, id, 0, 10, 3).withJumps(List.of(new NewChunk.Jump(5, 50)));
+
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new ReplaceExtents(
+            scene.tick(), WORKER, worker, NAMESPACE, file.id(), extents(), file.fileKey(), chunk));
+  }
+
   private ReplaceExtents replacing(List<Extent> none, int length, Extent like) {
     ReplaceExtents some = replacing(List.of(like), length);
     return new ReplaceExtents(

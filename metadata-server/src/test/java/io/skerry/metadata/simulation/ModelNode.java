@@ -1,5 +1,6 @@
 package io.skerry.metadata.simulation;
 
+import io.skerry.metadata.command.NewChunk;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;
@@ -68,13 +69,25 @@ final class ModelNode {
     return type == FileType.DIRECTORY;
   }
 
-  void write(long offset, long chunk, int length) {
-    if (offset + length > bytes.length) {
-      bytes = Arrays.copyOf(bytes, (int) offset + length);
+  void write(long base, NewChunk chunk) {
+    int[] places = places(chunk);
+    int end = (int) base + Arrays.stream(places).max().orElseThrow() + 1;
+    bytes = Arrays.copyOf(bytes, Math.max(bytes.length, end));
+    for (int i = 0; i < places.length; i++) {
+      bytes[(int) base + places[i]] = chunk.chunk().low() << 16 | i;
     }
-    for (int i = 0; i < length; i++) {
-      bytes[(int) offset + i] = chunk << 16 | i;
+  }
+
+  /// Where each byte of a chunk goes.
+  static int[] places(NewChunk chunk) {
+    int[] places = new int[chunk.length()];
+    Arrays.setAll(places, i -> (int) chunk.offset() + i);
+    for (NewChunk.Jump jump : chunk.jumps()) {
+      for (int i = jump.chunkOffset(); i < places.length; i++) {
+        places[i] = (int) jump.offset() + i - jump.chunkOffset();
+      }
     }
+    return places;
   }
 
   boolean isSameOrAbove(ModelNode other) {

@@ -13,6 +13,7 @@ import io.skerry.metadata.command.ReleaseAllocations;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,7 +81,12 @@ final class ModelSessions {
   /// @param base what the chunks' offsets count from
   void checkChunks(long session, long key, List<NewChunk> written, long before, long base) {
     ModelRules.check(written.isEmpty() || key > keysLost, KEY_DESTROYED);
-    long end = written.stream().mapToLong(c -> base + c.offset() + c.length()).max().orElse(0);
+    long end =
+        written.stream()
+            .flatMapToInt(c -> Arrays.stream(ModelNode.places(c)))
+            .mapToLong(last -> base + last + 1)
+            .max()
+            .orElse(0);
     for (NewChunk chunk : written) {
       ModelRules.check(chunks(session).contains(chunk.chunk().low()), NOT_ALLOCATED);
       if (chunk.inline().isPresent()) {

@@ -210,7 +210,7 @@ final class ModelTree {
   private void write(
       Caller caller, ModelNode node, long session, List<NewChunk> chunks, long base) {
     for (NewChunk chunk : chunks) {
-      node.write(base + chunk.offset(), chunk.chunk().low(), chunk.length());
+      node.write(base, chunk);
       sessions.takeChunk(session, chunk.chunk().low());
     }
     node.version++;

@@ -304,6 +304,19 @@ final class RandomCommands {
       ChunkId foreign = ChunkId.of(Scene.INCARNATION, 1, 1L << 40);
       chunks.add(scene.written(session, foreign, offset, 5, 2));
     }
+    return chunks.isEmpty() || !chance(3) ? chunks : scattered(chunks, offset + 5);
+  }
+
+  /// The middle of one chunk lies behind all chunks.
+  private List<NewChunk> scattered(List<NewChunk> chunks, long end) {
+    int which = random.nextInt(chunks.size());
+    NewChunk whole = chunks.get(which);
+    int third = whole.length() / 3;
+    if (third > 0) {
+      NewChunk.Jump on = new NewChunk.Jump(third, end + random.nextInt(3));
+      NewChunk.Jump back = new NewChunk.Jump(2 * third, whole.offset() + third);
+      chunks.set(which, whole.withJumps(List.of(on, back)));
+    }
     return chunks;
   }
 

@@ -19,8 +19,11 @@ public final class FormatLevel {
   /// Further column families for the large chunks of storage nodes.
   public static final int FIFTH = 5;
 
+  /// Commits of chunks whose bytes belong to several places of a file.
+  public static final int SIXTH = 6;
+
   /// The highest that this version has.
-  public static final int NEWEST = FIFTH;
+  public static final int NEWEST = SIXTH;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 

@@ -188,6 +188,9 @@ public abstract class FileContract {
         file.write(at, piece);
         expected = Arrays.copyOf(expected, Math.max(expected.length, at + piece.length));
         System.arraycopy(piece, 0, expected, at, piece.length);
+        int from = random.nextInt(expected.length);
+        int to = Math.min(expected.length, from + 20_000);
+        assertArrayEquals(Arrays.copyOfRange(expected, from, to), file.read(from, to - from));
         if (i % 13 == 7) {
           int size = random.nextInt(expected.length);
           file.truncate(size);

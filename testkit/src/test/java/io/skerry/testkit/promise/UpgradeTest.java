@@ -9,6 +9,8 @@ import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.ClientConfig;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.UpgradeStatus;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them, and then the older one is kept out.
 class UpgradeTest {
   private static final Map<String, String> OLDER = Map.of("SKERRY_FORMAT_LEVEL", "1");
+  private static final String CHUNKS = "skerry_storage_chunks_written_total ";
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   @TempDir Path directory;
@@ -57,8 +61,10 @@ class UpgradeTest {
       awaitLevels(admin, FormatLevel.NEWEST);
       assertRefused(cli.run(grant), "needs format level 2");
       assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
+      assertEquals(3, chunksOfThreePlaces(cluster, admin));
       assertEquals(0, cli.run(raise).exitCode());
       assertEquals(0, cli.run(grant).exitCode());
+      await().atMost(PATIENCE).until(() -> chunksOfThreePlaces(cluster, admin) == 1);
       assertNoVoteWithoutALevel(cluster);
 
       for (String name : List.of("s1", "m1")) {
@@ -68,6 +74,19 @@ class UpgradeTest {
         assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
       }
     }
+  }
+
+  /// An older leader would take the bytes of a chunk that jumps for one run.
+  private static int chunksOfThreePlaces(LocalCluster cluster, Skerry admin)
+      throws SkerryException {
+    String path = "/demo/" + UUID.randomUUID();
+    double before = StatusPages.metric(cluster, "s1", CHUNKS);
+    try (FileEditor file = admin.files().edit(path, CreateOptions.defaults().withAllReceipts())) {
+      for (long place = 1; place <= 3; place++) {
+        file.write(place << 20, new byte[1], 0, 1);
+      }
+    }
+    return (int) (StatusPages.metric(cluster, "s1", CHUNKS) - before);
   }
 
   /// Versions from before there were levels do not keep themselves out.

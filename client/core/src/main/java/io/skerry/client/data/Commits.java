@@ -8,6 +8,7 @@ import io.skerry.client.metadata.RemotePath;
 import io.skerry.client.metadata.StatusTranslation;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.FirstContent;
+import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -185,8 +186,15 @@ final class Commits {
     return inline(end, end);
   }
 
+  /// Behind the byte of a chunk that lies last in the file.
   private static long end(NewChunk chunk) {
-    return chunk.getOffset() + chunk.getLength();
+    long end = 0;
+    long shift = chunk.getOffset();
+    for (Jump jump : chunk.getJumpsList()) {
+      end = Math.max(end, shift + jump.getChunkOffset());
+      shift = jump.getOffset() - jump.getChunkOffset();
+    }
+    return Math.max(end, shift + chunk.getLength());
   }
 
   private ContentCalls.Committed send(List<NewChunk> chunks, GivenAttributes given, boolean closes)

@@ -5,6 +5,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.GivenAttributes;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
+import io.skerry.proto.types.ErrorCode;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -13,8 +14,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// One file open for reading and writing. What it has written it commits before it reads, so that
-/// it sees its own bytes; between its commits it reads one version.
+/// One file open for reading and writing. What it has written it commits before it reads those
+/// bytes, so that it sees them; between its commits it reads one version.
 public final class ContentEditor {
   private final DataContext context;
   private final ContentWriter writer;
@@ -47,9 +48,21 @@ public final class ContentEditor {
 
   /// Not synchronized while bytes are fetched: readers do not wait for each other.
   public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
+    try {
+      return readOnce(position, bytes, offset, length);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.VERSION_CONFLICT || !writer.dirty()) {
+        throw e;
+      }
+      sync(); // what others have replaced cannot be had any more, and a commit was only put off
+      return readOnce(position, bytes, offset, length);
+    }
+  }
+
+  private int readOnce(long position, byte[] bytes, int offset, int length) throws SkerryException {
     ContentReader used;
     synchronized (this) {
-      used = reader();
+      used = readerOf(position, length);
       reads.merge(used, 1, Integer::sum);
     }
     try {
@@ -64,12 +77,29 @@ public final class ContentEditor {
     return reader().stream(from);
   }
 
+  /// Content in which this stretch is as it would be with everything that was written.
+  private ContentReader readerOf(long position, int length) throws SkerryException {
+    writer.usable();
+    boolean within = !append && position <= writer.status().size() - length;
+    if (within && !writer.changes(position, position + length)) {
+      ContentReader committed = committed();
+      if (position <= committed.status().size() - length) { // others may have cut it
+        return committed;
+      }
+    }
+    return reader();
+  }
+
   /// The content as it is with everything that was written.
   private ContentReader reader() throws SkerryException {
     writer.usable();
     if (writer.dirty()) {
       sync();
     }
+    return committed();
+  }
+
+  private ContentReader committed() throws SkerryException {
     if (reader.isEmpty()) {
       reader = Optional.of(ContentReader.open(context, writer.hold()));
     }
@@ -81,7 +111,11 @@ public final class ContentEditor {
     if (append) {
       writer.write(bytes, offset, length);
     } else {
+      long version = writer.status().version();
       writer.write(position, bytes, offset, length);
+      if (writer.status().version() != version) {
+        forgetReader(); // it had to commit
+      }
     }
   }
 

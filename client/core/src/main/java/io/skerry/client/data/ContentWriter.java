@@ -9,20 +9,13 @@ import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a file's content, in order or from place to place. Two chunks are under way at most: one
-/// being filled, one waiting for receipts. An error sticks: what was committed before it stays,
-/// nothing is added.
+/// Writes a file's content, in order or from place to place. An error sticks: what was committed
+/// before it stays, nothing is added.
 public final class ContentWriter {
-  /// Keeps a commit within what the metadata service takes as one command.
-  private static final int CHUNKS_IN_COMMIT = 2_000;
-
-  private static final long MEMORY_WAIT_MILLIS = 5_000;
-
   private final DataContext context;
   private final RemotePath path;
   private final WriteHandle handle;
@@ -30,9 +23,7 @@ public final class ContentWriter {
   private final WrittenRanges written = new WrittenRanges();
   private final Commits commits;
   private final WriteHold hold;
-  private final List<NewChunk> stored = new ArrayList<>();
-  private Optional<PendingChunk> filling = Optional.empty();
-  private Optional<PendingChunk> waiting = Optional.empty();
+  private final ChunkPipeline chunks;
 
   /// Bare: noting it must need no memory.
   private @Nullable Throwable failure;
@@ -55,6 +46,8 @@ public final class ContentWriter {
     this.options = options;
     this.commits = new Commits(context, path, handle, options, shared);
     this.hold = commits.hold();
+    this.chunks =
+        new ChunkPipeline(context.budget(), () -> commits.inline(position, written.end()));
   }
 
   /// Makes or opens the file, or prepares to make it with the first commit.
@@ -104,6 +97,9 @@ public final class ContentWriter {
   /// that appends.
   synchronized void write(long place, byte[] bytes, int offset, int length) throws SkerryException {
     usable();
+    if (length == 0) {
+      return;
+    }
     sticking(
         () -> {
           moveTo(place, length);
@@ -118,98 +114,33 @@ public final class ContentWriter {
 
   /// A commit brings no byte twice; what is written again waits for the first to be committed.
   private void moveTo(long place, int length) throws SkerryException, InterruptedException {
-    if (place != position) {
-      pushFilling();
-      position = place;
-    }
     if (written.overlap(place, place + length)) {
-      settleAll();
-      commit(GivenAttributes.NONE);
+      commit(chunks.takeAll(), GivenAttributes.NONE);
+    } else if (place != position) {
+      chunks.moveTo(place, length);
     }
-  }
-
-  private void pushFilling() throws SkerryException, InterruptedException {
-    if (filling.isPresent()) {
-      end(filling.get());
-      settleWaiting();
-      waiting = filling;
-      filling = Optional.empty();
-    }
-  }
-
-  /// Sends the chunk on its way, unless the commit takes it along.
-  private void end(PendingChunk chunk) throws SkerryException, InterruptedException {
-    if (commits.inline(position, written.end())) {
-      chunk.endInline();
-    } else {
-      chunk.end();
-    }
+    position = place;
   }
 
   private PendingChunk chunkWithRoom() throws SkerryException, InterruptedException {
-    if (filling.isPresent() && filling.get().full()) {
-      PendingChunk chunk = filling.get();
-      if (!chunk.growable() || !grow(chunk)) {
-        pushFilling();
-      }
+    Optional<PendingChunk> filling = chunks.withRoom();
+    if (filling.isPresent()) {
+      return filling.get();
     }
-    if (filling.isEmpty()) {
-      commitWhenMany();
-      PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
-      chunk.memory().whenWanted(() -> storeIdle(chunk));
-      filling = Optional.of(chunk);
+    if (chunks.full()) {
+      commit(chunks.takeAll(), GivenAttributes.NONE);
     }
-    return filling.get();
+    PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
+    chunk.memory().whenWanted(() -> storeIdle(chunk));
+    chunks.begin(chunk);
+    return chunk;
   }
 
-  /// More room, or none: then the chunk ends short. Only who holds no memory waits for some.
-  private boolean grow(PendingChunk chunk) throws SkerryException, InterruptedException {
-    if (waiting.filter(PendingChunk::received).isPresent()) {
-      settleWaiting();
-    }
-    if (chunk.tryGrow()) {
-      return true;
-    }
-    context.budget().reclaim();
-    settleWaiting();
-    return chunk.memory().held() ? chunk.tryGrow() : chunk.growWithin(MEMORY_WAIT_MILLIS);
-  }
-
-  /// Others lack the memory of this chunk. Nothing is committed, and an outage costs nothing.
   private synchronized void storeIdle(PendingChunk chunk) {
     try {
-      sticking(
-          () -> {
-            boolean idle = chunk.memory().held() && chunk.memory().idle();
-            if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
-              pushFilling();
-              storeWaiting();
-            }
-          });
+      sticking(() -> chunks.storeIdle(chunk));
     } catch (SkerryException | RuntimeException e) {
       // The writer is told at its next call.
-    }
-  }
-
-  private boolean storeWaiting() throws SkerryException, InterruptedException {
-    if (waiting.isPresent() && waiting.get().tryStore()) {
-      settleWaiting();
-    }
-    return waiting.isEmpty();
-  }
-
-  private void settleWaiting() throws SkerryException, InterruptedException {
-    if (waiting.isPresent()) {
-      PendingChunk chunk = waiting.get();
-      waiting = Optional.empty();
-      stored.add(chunk.settle());
-    }
-  }
-
-  private void commitWhenMany() throws SkerryException, InterruptedException {
-    if (stored.size() >= CHUNKS_IN_COMMIT) {
-      settleWaiting();
-      commit(GivenAttributes.NONE);
     }
   }
 
@@ -223,29 +154,17 @@ public final class ContentWriter {
     usable();
     sticking(
         () -> {
-          settleAll();
+          List<NewChunk> stored = chunks.takeAll();
           if (!stored.isEmpty() || commits.due()) {
-            commit(given);
+            commit(stored, given);
           }
         });
   }
 
-  private void settleAll() throws SkerryException, InterruptedException {
-    if (filling.isPresent()) {
-      end(filling.get());
-    }
-    settleWaiting();
-    if (filling.isPresent()) {
-      waiting = filling;
-      filling = Optional.empty();
-      settleWaiting();
-    }
-  }
-
-  private void commit(GivenAttributes given) throws SkerryException, InterruptedException {
+  private void commit(List<NewChunk> stored, GivenAttributes given)
+      throws SkerryException, InterruptedException {
     commits.commit(stored, given, closed && hold.end());
     commits.supply().clear();
-    stored.clear();
     written.clear();
   }
 
@@ -277,6 +196,12 @@ public final class ContentWriter {
     return commits.replaces() || !written.isEmpty();
   }
 
+  /// Whether a commit would change these bytes, if the file has them. Not for a writer that
+  /// appends.
+  synchronized boolean changes(long start, long end) {
+    return commits.replaces() || written.overlap(start, end);
+  }
+
   /// Commits what is not yet committed. The second time it does nothing.
   public synchronized void close() throws SkerryException {
     if (closed) {
@@ -294,10 +219,10 @@ public final class ContentWriter {
   }
 
   private void commitLast() throws SkerryException, InterruptedException {
-    settleAll();
+    List<NewChunk> stored = chunks.takeAll();
     Optional<Instant> mtime = options.mtime();
     if (!stored.isEmpty() || commits.due()) {
-      commit(GivenAttributes.ofTimes(Optional.empty(), mtime));
+      commit(stored, GivenAttributes.ofTimes(Optional.empty(), mtime));
     } else if (mtime.isPresent()) {
       commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
     }
@@ -314,11 +239,8 @@ public final class ContentWriter {
   }
 
   private void abandonChunks() {
-    filling.ifPresent(PendingChunk::abandon);
-    waiting.ifPresent(PendingChunk::abandon);
+    chunks.abandon();
     commits.supply().clear();
-    filling = Optional.empty();
-    waiting = Optional.empty();
   }
 
   private void discard() {

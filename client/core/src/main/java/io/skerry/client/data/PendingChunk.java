@@ -7,9 +7,11 @@ import io.skerry.client.metadata.Pause;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.rpc.ChunkId;
+import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +19,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// A run of a file's bytes that becomes one chunk. It is kept, sealed, until enough nodes have
-/// confirmed it, so that it can be sealed again and stored elsewhere under a new id. A chunk that
-/// fits into one frame is sent in one message.
+/// A run of a file's bytes that becomes one chunk, or several short ones. It is kept, sealed, until
+/// enough nodes have confirmed it, so that it can be sealed again and stored elsewhere under a new
+/// id. A chunk that fits into one frame is sent in one message.
 final class PendingChunk {
   /// One frame on the wire; below half a region of a small heap.
   private static final int FRAME_BYTES = 256 * 1024;
@@ -31,6 +33,7 @@ final class PendingChunk {
   private final long offset;
   private final int frameBytes;
   private final ChunkMemory memory;
+  private final List<Jump> jumps = new ArrayList<>();
   private byte[] open = new byte[0];
   private int openBytes;
   private int limit;
@@ -65,7 +68,17 @@ final class PendingChunk {
   }
 
   boolean growable() {
-    return limit < chunkLimit();
+    return limit < chunkLimit() && jumps.isEmpty();
+  }
+
+  /// Lets the next bytes belong to another place of the file, if so many fit into the first frame.
+  /// No more follow then: one byte that is alive keeps a whole chunk (ADR 0138).
+  boolean jump(long place, int count) {
+    boolean fits = handle.takesJumps() && sealed.isEmpty() && count <= limit - openBytes;
+    if (fits) {
+      jumps.add(Jump.newBuilder().setChunkOffset(openBytes).setOffset(place).build());
+    }
+    return fits;
   }
 
   ChunkMemory memory() {
@@ -198,7 +211,7 @@ final class PendingChunk {
   /// No byte follows, and the metadata service will keep them: nothing is sent before the commit.
   /// Of a chunk that is partly on its way already the rest is sent after it.
   void endInline() throws SkerryException, InterruptedException {
-    if (ended || sealed.isPresent()) {
+    if (ended || sealed.isPresent() || !jumps.isEmpty()) {
       end();
       return;
     }
@@ -316,7 +329,8 @@ final class PendingChunk {
     return NewChunk.newBuilder()
         .setOffset(offset)
         .setChunk(ChunkId.newBuilder().setHigh(place.chunk().high()).setLow(place.chunk().low()))
-        .setLength(length());
+        .setLength(length())
+        .addAllJumps(jumps);
   }
 
   /// Stops everything and gives the memory back.

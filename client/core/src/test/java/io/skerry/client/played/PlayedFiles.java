@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.FileKey;
 import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.FirstContent;
 import io.skerry.proto.rpc.InlineChunk;
+import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc.NamespaceServiceImplBase;
@@ -197,6 +198,7 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
             .setChunkBytes(chunkBytes)
             .setMinCopies(MIN_COPIES)
             .setInlineBytes(inlineOffered)
+            .setTakesJumps(true)
             .setCompression(compression.number());
     for (int i = 0; i < chunks; i++) {
       lastChunk++;
@@ -286,16 +288,23 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
       if (!chunk.getSealed().isEmpty()) {
         inline.put(chunk.getChunk().getLow(), chunk.getSealed());
       }
-      extents.add(
+      Extent.Builder extent =
           Extent.newBuilder()
               .setOffset(chunk.getOffset())
               .setChunk(chunk.getChunk())
-              .setLength(chunk.getLength())
               .setChunkLength(chunk.getLength())
-              .setKey(key.getId())
-              .build());
-      size = Math.max(size, chunk.getOffset() + chunk.getLength());
+              .setKey(key.getId());
+      for (Jump jump : chunk.getJumpsList()) {
+        add(extent, jump.getChunkOffset());
+        extent.setOffset(jump.getOffset()).setChunkOffset(jump.getChunkOffset());
+      }
+      add(extent, chunk.getLength());
     }
+  }
+
+  private void add(Extent.Builder extent, int chunkEnd) {
+    extents.add(extent.setLength(chunkEnd - extent.getChunkOffset()).build());
+    size = Math.max(size, extent.getOffset() + extent.getLength());
   }
 
   @Override

@@ -98,6 +98,10 @@ public final class PlayedSessions extends SessionServiceImplBase {
   @Override
   public synchronized void holdChunks(
       HoldChunksRequest request, StreamObserver<HoldChunksReply> answer) {
+    if (together == 0) {
+      super.holdChunks(request, answer);
+      return;
+    }
     gathered.removeIf(ServerCallStreamObserver::isCancelled);
     gathered.add((ServerCallStreamObserver<HoldChunksReply>) answer);
     if (gathered.size() == together) {
