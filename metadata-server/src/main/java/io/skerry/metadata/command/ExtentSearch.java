@@ -39,7 +39,7 @@ public final class ExtentSearch {
       found = page.stream().filter(extent -> extent.end() > start).toList();
       arrived = !found.isEmpty();
       if (!ended) {
-        rest = arrived ? rest.after(page.getLast().key()) : nearer(page.getLast());
+        rest = arrived ? rest.after(page.getLast().key()) : nearer(page);
       }
     }
     return found;
@@ -50,13 +50,15 @@ public final class ExtentSearch {
     return ended;
   }
 
-  /// Where to go on behind an extent that ends before the place, found by bisection down to a page
-  /// of such extents. They do not overlap, so any that begins up to the place is far enough back.
-  private RowRange<Extent> nearer(Extent passed) {
-    long low = passed.end();
+  /// Where to go on behind extents that end before the place: about a page of such extents before
+  /// it. They do not overlap, so any that begins up to the place is far enough back. The search
+  /// gallops back from the place, then bisects.
+  private RowRange<Extent> nearer(List<Extent> passed) {
+    long low = passed.getLast().end();
     long high = start;
-    while (high - low > (long) FIRST_PAGE * passed.length()) {
-      long middle = low + (high - low) / 2;
+    long page = (low - passed.getFirst().offset()) / passed.size() * FIRST_PAGE;
+    for (long back = page / 2; high - low > page; back *= 2) {
+      long middle = Math.max(low + (high - low) / 2, high - back);
       List<Extent> next = state.scan(from(middle), 1);
       if (next.isEmpty() || next.getFirst().offset() > start) {
         high = middle;

@@ -9,9 +9,9 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -267,45 +267,9 @@ public final class Overlay implements StateReader {
   }
 
   @Override
-  @SuppressWarnings("unchecked")
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
-    List<Map.Entry<RowKey<?>, Optional<Row>>> here = changesIn(range);
-    if (here.isEmpty()) {
-      return below.scan(range, limit);
-    }
-    long hidden = here.size();
-    List<R> under = below.scan(range, (int) Math.min(Integer.MAX_VALUE, limit + hidden));
-    TreeMap<RowKey<?>, R> merged = new TreeMap<>();
-    for (R row : under) {
-      merged.put(row.key(), row);
-    }
-    for (Map.Entry<RowKey<?>, Optional<Row>> entry : here) {
-      if (entry.getValue().isPresent()) {
-        merged.put(entry.getKey(), (R) entry.getValue().get());
-      } else {
-        merged.remove(entry.getKey());
-      }
-    }
-    return merged.values().stream().limit(limit).toList();
-  }
-
-  private List<Map.Entry<RowKey<?>, Optional<Row>>> changesIn(RowRange<?> range) {
-    List<Map.Entry<RowKey<?>, Optional<Row>>> inside = new ArrayList<>();
-    RowKey<?> from = new RowKey<>(range.table(), range.from());
-    for (Map.Entry<RowKey<?>, Optional<Row>> entry : changed.tailMap(from, true).entrySet()) {
-      RowKey<?> key = entry.getKey();
-      if (key.table() != range.table() || !range.contains(key.bytes())) {
-        if (beyond(key, range)) {
-          break;
-        }
-        continue;
-      }
-      inside.add(entry);
-    }
-    return inside;
-  }
-
-  private static boolean beyond(RowKey<?> key, RowRange<?> range) {
-    return key.table() != range.table() || Arrays.compareUnsigned(key.bytes(), range.prefix()) > 0;
+    Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes =
+        changed.tailMap(new RowKey<>(range.table(), range.from()), true).entrySet().iterator();
+    return new MergedScan<>(changes, range, limit).over(below);
   }
 }

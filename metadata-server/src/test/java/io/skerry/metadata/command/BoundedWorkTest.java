@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class BoundedWorkTest {
   private final Scene scene = new Scene();
   private long rows;
+  private long scans;
 
   private final class Counting implements StateReader {
     @Override
@@ -43,6 +44,7 @@ class BoundedWorkTest {
     public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
       List<R> found = scene.store().scan(range, limit);
       rows += found.size();
+      scans++;
       return found;
     }
   }
@@ -91,6 +93,22 @@ class BoundedWorkTest {
     assertTrue(rows < 20_000, rows + " rows");
     scene.done(scattered);
     assertEquals(1_500, scene.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+  }
+
+  @Test
+  void scatteredWritesDoNotPayForThoseBeforeThemInTheirBatch() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    shatter(file, 50_000);
+    Batch batch = new Batch(new Counting());
+
+    for (CommitFile commit : List.of(pieces(session, 200, 0, 250), pieces(session, 200, 9, 250))) {
+      Submission submission = new Submission(ALICE, Optional.empty(), commit);
+      assertInstanceOf(Outcome.Done.class, batch.execute(submission));
+    }
+
+    assertTrue(rows < 400 * 60 && scans < 400 * 4, rows + " rows in " + scans + " scans");
   }
 
   /// Extents of one byte, one behind the other, all in the file's first chunk.

@@ -8,11 +8,16 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class OverlayTest {
@@ -41,6 +46,47 @@ class OverlayTest {
     assertEquals(
         List.of("e"),
         names(overlay.scan(Dentry.of(1, new InodeId(2)).after(entry(2, "c").key()), 5)));
+  }
+
+  @Test
+  void scansThroughTwoOverlaysGiveWhatASortedMapHas() {
+    for (long seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      TreeMap<RowKey<?>, Dentry> model = new TreeMap<>();
+      MemoryStore store = new MemoryStore();
+      store.commit(1, changed(store, model, random).changes());
+      Overlay top = changed(changed(store, model, random), model, random);
+      for (int limit : new int[] {0, 1, 2, 7, Integer.MAX_VALUE}) {
+        RowRange<Dentry> range =
+            Dentry.of(1, new InodeId(2)).after(entry(2, "n" + random.nextInt(40)).key());
+        List<Dentry> expected =
+            model.values().stream()
+                .filter(it -> range.contains(it.key().bytes()))
+                .limit(limit)
+                .toList();
+
+        assertEquals(expected, top.scan(range, limit), "seed " + seed);
+      }
+    }
+  }
+
+  private static Overlay changed(StateReader state, Map<RowKey<?>, Dentry> model, Random random) {
+    Overlay overlay = new Overlay(state);
+    double deleted = random.nextDouble();
+    for (int left = random.nextInt(200); left > 0; left--) {
+      Name name = new Name("n" + random.nextInt(40));
+      Dentry row =
+          new Dentry(
+              1, new InodeId(1 + random.nextInt(3)), name, new InodeId(9 + left), FileType.REGULAR);
+      if (random.nextDouble() < deleted) {
+        overlay.delete(row.key());
+        model.remove(row.key());
+      } else {
+        overlay.put(row);
+        model.put(row.key(), row);
+      }
+    }
+    return overlay;
   }
 
   @Test
