@@ -30,7 +30,8 @@ public final class CertificateGate implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    if (call instanceof LineCall || Access.identity().role() == Role.METADATA) {
+    // Of calls that share a stream that is watched; their own contexts never end.
+    if (LineCall.begins() || Access.identity().role() == Role.METADATA) {
       return next.startCall(call, headers);
     }
     PeerCertificate shown = PeerCertificate.SHOWN.get();

@@ -46,6 +46,11 @@ final class LineCall<Q, R> extends ServerCall<Q, R> {
     this.method = method;
   }
 
+  /// Whether this thread is beginning such a call. Gates see it wrapped by those before them.
+  static boolean begins() {
+    return DEADLINE.get() != null;
+  }
+
   /// Begins a call; it is answered now or later.
   static <Q, R> void run(CallLine line, CallLine.Arrived arrived, CallLines.Method<Q, R> method) {
     Call call = arrived.call();

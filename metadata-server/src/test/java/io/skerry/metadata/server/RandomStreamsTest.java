@@ -37,10 +37,12 @@ import io.skerry.proto.types.ErrorTrailer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -127,6 +129,38 @@ final class RandomStreamsTest {
       prepare(servers);
       assertDoesNotThrow(() -> streams(servers), "-Dseed=" + SEED);
       reporter.publishEntry("seed " + SEED, tally());
+    }
+  }
+
+  /// A client makes millions of them on one stream. Whether they are done or refused is the same.
+  @Test
+  void nothingIsKeptOfCallsThatAreAnswered(@TempDir Path directory) throws Exception {
+    try (LocalServers servers = new LocalServers(directory)) {
+      prepare(servers);
+      StatRequest look =
+          StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
+      Call stat =
+          Call.newBuilder()
+              .setMethod(NamespaceServiceGrpc.getStatMethod().getFullMethodName())
+              .setPatienceMillis(20_000)
+              .setRequest(look.toByteString())
+              .build();
+      CallBatch batch = CallBatch.newBuilder().addAllCalls(Collections.nCopies(500, stat)).build();
+      var stream =
+          CallServiceGrpc.newBlockingV2Stub(channels.getFirst())
+              .withDeadlineAfter(5, TimeUnit.MINUTES)
+              .calls();
+      memory.mark();
+
+      for (int i = 0; i < 300; i++) {
+        stream.write(batch);
+        for (int left = batch.getCallsCount(); left > 0; ) {
+          left -= Objects.requireNonNull(stream.read()).getAnswersCount();
+        }
+      }
+
+      memory.assertNoGrowth();
+      stream.halfClose();
     }
   }
 
