@@ -205,6 +205,7 @@ public final class NodeTable {
     }
     if (byId.remove(node.id(), node)) {
       byInode.remove(node.inode(), node);
+      remembering.remove(node);
       forgetNames(node);
     }
   }
