@@ -51,10 +51,10 @@ public final class ContentEditor {
     try {
       return readOnce(position, bytes, offset, length);
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.VERSION_CONFLICT || !writer.dirty()) {
+      if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
       }
-      sync(); // what others have replaced cannot be had any more, and a commit was only put off
+      sync(); // that version cannot be had any more; with a commit that was put off comes the next
       return readOnce(position, bytes, offset, length);
     }
   }

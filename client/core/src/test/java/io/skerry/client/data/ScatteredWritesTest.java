@@ -1,12 +1,16 @@
 package io.skerry.client.data;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.SkerryException;
 import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage;
+import io.skerry.client.played.PlayedStorage.Mood;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.NewChunk;
@@ -88,6 +92,24 @@ final class ScatteredWritesTest {
 
     assertEquals(
         List.of(32 * PAGE, 68 * PAGE + 1, 1), chunks().stream().map(NewChunk::getLength).toList());
+  }
+
+  @Test
+  void p1AChunkThatIsStoredAgainKeepsItsJumps() throws Exception {
+    List<PlayedStorage> failing = cluster.storages().subList(0, 2);
+    failing.forEach(node -> node.mood(Mood.FAILING));
+    try (FileEditor editor = edit()) {
+      for (int page = 0; page < 33; page++) {
+        write(editor, 2 * page * PAGE, PAGE); // the last one sends the others on their way
+      }
+      await().until(() -> failing.stream().allMatch(node -> node.refused() > 0));
+      failing.forEach(node -> node.mood(Mood.WELL));
+
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(31, chunks().get(0).getJumpsCount());
+    assertTrue(chunks().get(0).getChunk().getLow() > 1);
   }
 
   @Test
