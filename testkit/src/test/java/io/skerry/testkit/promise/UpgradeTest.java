@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCalls;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
+import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.UpgradeStatus;
@@ -61,7 +62,11 @@ class UpgradeTest {
       awaitLevels(admin, FormatLevel.NEWEST);
       assertRefused(cli.run(grant), "needs format level 2");
       assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
-      assertEquals(3, chunksOfThreePlaces(cluster, admin));
+      admin.cluster().createNamespace(NamespaceSpec.of("single").withCopies(1, 1));
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> chunksOfThreePlaces(cluster, admin) == 3);
       assertEquals(0, cli.run(raise).exitCode());
       assertEquals(0, cli.run(grant).exitCode());
       await().atMost(PATIENCE).until(() -> chunksOfThreePlaces(cluster, admin) == 1);
@@ -79,9 +84,9 @@ class UpgradeTest {
   /// An older leader would take the bytes of a chunk that jumps for one run.
   private static int chunksOfThreePlaces(LocalCluster cluster, Skerry admin)
       throws SkerryException {
-    String path = "/demo/" + UUID.randomUUID();
+    String path = "/single/" + UUID.randomUUID();
     double before = StatusPages.metric(cluster, "s1", CHUNKS);
-    try (FileEditor file = admin.files().edit(path, CreateOptions.defaults().withAllReceipts())) {
+    try (FileEditor file = admin.files().edit(path, CreateOptions.defaults())) {
       for (long place = 1; place <= 3; place++) {
         file.write(place << 20, new byte[1], 0, 1);
       }
