@@ -12,6 +12,7 @@ final class OpenLocks {
   private final Supplier<String> path;
   private final FileLock.Before beforeRelease;
   private final long owner;
+  private volatile boolean used;
   private volatile boolean ended;
 
   /// @param path by number
@@ -40,6 +41,7 @@ final class OpenLocks {
   }
 
   private LockSpec owned(LockSpec wanted) {
+    used = true;
     return wanted.owner().isPresent() ? wanted : wanted.ownedBy(owner);
   }
 
@@ -52,6 +54,9 @@ final class OpenLocks {
   /// Gives back what is left, now or as soon as the service can be reached.
   void end() {
     ended = true;
+    if (!used) {
+      return;
+    }
     LockSpec bytes = LockSpec.shared(0, Long.MAX_VALUE).ownedBy(owner);
     LockSpec file = LockSpec.wholeFile(/* exclusive= */ false).ownedBy(owner);
     for (LockSpec spec : List.of(bytes, file)) {

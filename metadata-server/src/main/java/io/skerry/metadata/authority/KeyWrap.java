@@ -2,6 +2,8 @@ package io.skerry.metadata.authority;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
 import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -15,6 +17,11 @@ public final class KeyWrap {
   private static final String PADDED = "AES/KWP/NoPadding";
 
   private final SecretKeySpec key;
+
+  /// Each new file needs two, and making one takes longer than using it.
+  private final Map<Use, Cipher> ciphers = new HashMap<>();
+
+  private record Use(String transformation, int mode) {}
 
   public KeyWrap(byte[] key) {
     if (key.length != KEY_BYTES) {
@@ -58,10 +65,16 @@ public final class KeyWrap {
     }
   }
 
-  private byte[] run(String transformation, int mode, byte[] input)
+  private synchronized byte[] run(String transformation, int mode, byte[] input)
       throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance(transformation);
-    cipher.init(mode, key);
-    return cipher.doFinal(input);
+    Use use = new Use(transformation, mode);
+    Cipher cipher = ciphers.remove(use); // one that has failed is in no defined state
+    if (cipher == null) {
+      cipher = Cipher.getInstance(transformation);
+      cipher.init(mode, key);
+    }
+    byte[] output = cipher.doFinal(input);
+    ciphers.put(use, cipher);
+    return output;
   }
 }

@@ -16,7 +16,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +43,26 @@ final class KeysAtRestTest {
     assertThrows(GeneralSecurityException.class, () -> other.unwrap(wrapped));
     wrapped[7] ^= 1;
     assertThrows(GeneralSecurityException.class, () -> wrap.unwrap(wrapped));
+    assertArrayEquals(secret, wrap.unwrap(wrap.wrap(secret)), "after a failure");
+  }
+
+  /// RFC 3394, section 4.6.
+  @Test
+  void manyThreadsWrapAsTheStandardSays() {
+    HexFormat hex = HexFormat.of();
+    String counting = "000102030405060708090a0b0c0d0e0f";
+    KeyWrap wrap = new KeyWrap(hex.parseHex(counting + "101112131415161718191a1b1c1d1e1f"));
+    byte[] secret = hex.parseHex("00112233445566778899aabbccddeeff" + counting);
+
+    Set<String> wrapped =
+        IntStream.range(0, 20_000)
+            .parallel()
+            .mapToObj(_ -> hex.formatHex(wrap.wrap(secret)))
+            .collect(Collectors.toSet());
+
+    assertEquals(
+        Set.of("28c9f404c4b810f4cbccb35cfb87f8263f5786e2d80ed326cbc7f0e71a99f43bfb988b9b7a02dd21"),
+        wrapped);
   }
 
   @Test

@@ -21,6 +21,9 @@ public final class Node {
 
   volatile Optional<Known> known = Optional.empty();
 
+  /// Of a directory, once it was needed: every name in it begins so.
+  volatile Optional<String> byNumber = Optional.empty();
+
   /// Of the content of which the kernel has nothing older or newer; 0: it may have.
   private volatile long pagesVersion;
 

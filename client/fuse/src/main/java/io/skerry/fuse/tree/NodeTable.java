@@ -74,7 +74,10 @@ public final class NodeTable {
 
   private String byNumber(Node directory) {
     try {
-      return FileSystem.byNumber(rootPath, directory.inode());
+      if (directory.byNumber.isEmpty()) {
+        directory.byNumber = Optional.of(FileSystem.byNumber(rootPath, directory.inode()));
+      }
+      return directory.byNumber.orElseThrow();
     } catch (SkerryException e) {
       throw new IllegalStateException("the path of the mount was good when it began", e);
     }
