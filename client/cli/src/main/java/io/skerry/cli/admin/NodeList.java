@@ -8,6 +8,7 @@ import io.skerry.client.ClusterAdmin;
 import io.skerry.client.ClusterDescription;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,6 +23,12 @@ import picocli.CommandLine.Option;
 public final class NodeList implements Callable<Integer> {
   @Option(names = "--json", description = "A JSON array.")
   private boolean json;
+
+  /// So that s9 comes before s10.
+  private static final Comparator<ClusterDescription.Node> ORDER =
+      Comparator.comparing(ClusterDescription.Node::role)
+          .thenComparing(node -> node.name().length())
+          .thenComparing(ClusterDescription.Node::name);
 
   private final Shell shell;
 
@@ -38,7 +45,8 @@ public final class NodeList implements Callable<Integer> {
     Table table =
         new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "STATE", "SIZE", "FREE", "USE%");
     List<Object> array = new ArrayList<>();
-    for (ClusterDescription.Node node : cluster.describe().nodes()) {
+    for (ClusterDescription.Node node :
+        cluster.describe().nodes().stream().sorted(ORDER).toList()) {
       table.row(
           node.name(),
           node.role(),
