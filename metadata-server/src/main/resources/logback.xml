@@ -1,6 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- One JSON object a line on standard output: easy for machines, still legible. -->
 <configuration>
+  <!-- gRPC writes to java.util.logging, which is to drop at once what is not wanted here. -->
+  <contextListener class="ch.qos.logback.classic.jul.LevelChangePropagator"/>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="STDOUT" class="ch.qos.logback.core.ConsoleAppender">
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
@@ -19,6 +21,8 @@
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="OFF"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <!-- A stack trace for each client that goes while it is being answered. -->
+  <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="STDOUT"/>
   </root>

@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /// Runs a worker until it is told to stop: `Main --config FILE`. Exits with 0 after SIGTERM, 1 when
 /// it refuses to run (one line on standard error says why), 2 for wrong arguments.
@@ -26,6 +27,8 @@ public final class Main {
       Runtime.getRuntime().halt(2);
       return;
     }
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install(); // gRPC's lines in the form of all others
     Shortage.endWithoutThreads(
         (thread, failure) ->
             log.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));

@@ -1,6 +1,8 @@
 package io.skerry.metadata.membership;
 
+import io.grpc.StatusRuntimeException;
 import io.skerry.metadata.raft.RefusedException;
+import io.skerry.proto.types.ErrorTrailer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -141,7 +143,7 @@ public final class Housekeeping implements AutoCloseable {
     }
 
     private void report(Exception e) {
-      String failure = String.valueOf(e);
+      String failure = e instanceof StatusRuntimeException ? ErrorTrailer.reason(e) : e.toString();
       if (lastFailure.equals(Optional.of(failure))) {
         return;
       }
@@ -149,6 +151,8 @@ public final class Housekeeping implements AutoCloseable {
       LoggingEventBuilder line = LOG.atWarn().addKeyValue("step", name);
       if (e.getCause() instanceof RefusedException refused) {
         line.addKeyValue("why", refused.getMessage()).log("background step refused");
+      } else if (e instanceof StatusRuntimeException) {
+        line.addKeyValue("why", failure).log("background step failed");
       } else {
         line.setCause(e).log("background step failed");
       }

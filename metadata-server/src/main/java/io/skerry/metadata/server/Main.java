@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /// The program: `--config FILE` runs a metadata server until SIGTERM, `init --spec FILE` makes a
 /// cluster, `simulate --spec FILE` plays a change of one through, `salvage` makes a backup out of
@@ -38,6 +39,8 @@ public final class Main {
   /// Runs the program.
   public static void main(String[] args) {
     NodeTuning.prepareProcess();
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install(); // gRPC's lines in the form of all others
     System.exit(run(args));
   }
 

@@ -3,11 +3,15 @@ package io.skerry.proto.types;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
+import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// How an error travels: a gRPC status and the detail in the binary trailer "skerry-error-bin".
@@ -21,6 +25,9 @@ public final class ErrorTrailer {
   private static final int MESSAGE_MAX = 1_000;
 
   private static final int DESCRIPTION_MAX = 300;
+
+  /// How Netty begins to tell of an error of the system.
+  private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
 
   private ErrorTrailer() {}
 
@@ -80,6 +87,37 @@ public final class ErrorTrailer {
   /// The detail in the trailers of a call.
   public static Optional<ErrorDetail> detail(Metadata trailers) {
     return Optional.ofNullable(trailers.get(KEY));
+  }
+
+  /// Why a call has failed, in one line for people: in the peer's words if it has sent any, else in
+  /// those of the system. Those of gRPC hide a refused connection behind a list of its own parts.
+  public static String reason(Throwable failure) {
+    Optional<ErrorDetail> detail = detail(failure);
+    if (detail.isPresent()) {
+      String message = detail.get().getMessage();
+      return message.isEmpty() ? ErrorCode.ofNumber(detail.get().getCode()).text() : message;
+    }
+    if (!(failure instanceof StatusRuntimeException || failure instanceof StatusException)) {
+      return firstLine(failure);
+    }
+    Status status = Status.fromThrowable(failure);
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return "no answer in time";
+    }
+    @Nullable Throwable cause = status.getCause();
+    if (cause instanceof IOException && cause.getMessage() != null) {
+      return SYSTEM_CALL.matcher(firstLine(cause)).replaceFirst("");
+    }
+    @Nullable String description = status.getDescription();
+    return description == null ? status.getCode().toString() : firstLine(description);
+  }
+
+  private static String firstLine(Throwable failure) {
+    return firstLine(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+  }
+
+  private static String firstLine(String text) {
+    return text.lines().findFirst().orElse(text);
   }
 
   /// The exception that a status and a detail make, as if they had come by themselves.

@@ -6,6 +6,7 @@ import io.skerry.proto.rpc.FetchTask;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
@@ -64,7 +65,7 @@ final class GroupLoop implements AutoCloseable {
         millis = membership.serving().map(this::beat).orElse(BEAT_MILLIS);
         reached = true;
       } catch (RuntimeException e) { // nobody would begin this loop again
-        missed(String.valueOf(e.getMessage()));
+        missed(ErrorTrailer.reason(e));
         millis = BEAT_MILLIS;
       }
     }

@@ -183,7 +183,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
 
   private void refused(StatusRuntimeException e) {
     Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
-    String message = detail.map(ErrorDetail::getMessage).orElseGet(() -> e.getStatus().toString());
+    String message = ErrorTrailer.reason(e);
     ErrorCode code = detail.map(d -> ErrorCode.ofNumber(d.getCode())).orElse(ErrorCode.UNAVAILABLE);
     switch (code) {
       case WRONG_CLUSTER, CLOCK_SKEW, ROLE_REFUSED, UNAUTHENTICATED, INVALID_ARGUMENT ->
@@ -217,7 +217,7 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
     try {
       beat(true);
     } catch (IOException | RuntimeException e) {
-      log.atInfo().addKeyValue("why", e.getMessage()).log("stopping-unannounced");
+      log.atInfo().addKeyValue("why", ErrorTrailer.reason(e)).log("stopping-unannounced");
     }
   }
 

@@ -5,6 +5,7 @@ import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -83,7 +84,7 @@ public final class ChunkFetcher {
         counters.chunksFetched().increment();
         return new Fetched(chunk, distances.lineNanos(source.name(), order.length()));
       } catch (StatusRuntimeException | ChunkRefusedException | IllegalArgumentException e) {
-        reasons.add(source.name() + ": " + e.getMessage());
+        reasons.add(source.name() + ": " + ErrorTrailer.reason(e));
       }
     }
     if (order.rebuild().isPresent()) {

@@ -2,6 +2,7 @@ package io.skerry.storage.transfer;
 
 import io.skerry.proto.types.CodedRow;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -49,7 +50,7 @@ final class FragmentMaker {
             streams.stream().filter(FragmentBlocks::failed).findFirst().orElseThrow(() -> e);
         left.remove(failed.fragment());
         failed.fragment().elsewhere().ifPresent(left::add);
-        reasons.add("fragment " + failed.fragment().number() + ": " + e.getMessage());
+        reasons.add("fragment " + failed.fragment().number() + ": " + ErrorTrailer.reason(e));
       } finally {
         streams.forEach(FragmentBlocks::close);
       }

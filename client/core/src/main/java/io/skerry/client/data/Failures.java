@@ -1,13 +1,10 @@
 package io.skerry.client.data;
 
-import io.grpc.Status;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.ErrorTrailer;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
 
 /// What failed calls to storage nodes say.
@@ -23,18 +20,6 @@ final class Failures {
           ErrorCode.ROLE_REFUSED);
 
   private Failures() {}
-
-  static String words(Throwable failure) {
-    Optional<ErrorDetail> detail = ErrorTrailer.detail(failure);
-    if (detail.isPresent()) {
-      ErrorCode code = ErrorCode.ofNumber(detail.get().getCode());
-      String message = detail.get().getMessage();
-      return message.isEmpty() ? code.text() : message;
-    }
-    Status status = Status.fromThrowable(failure);
-    String description = status.getDescription();
-    return description == null ? status.getCode().toString() : description;
-  }
 
   /// A new exception each time: one that is thrown twice cannot be suppressed by itself.
   static SkerryException repeated(SkerryException e) {

@@ -248,7 +248,7 @@ final class MemberStream<M extends MessageLite>
     synchronized (upload.monitor()) {
       boolean paused = drained() && !awaitsReceipt() && idleNanos() > PAUSE_NANOS;
       over(
-          Failures.words(cause),
+          ErrorTrailer.reason(cause),
           ErrorTrailer.detail(cause).map(why -> !paused && Failures.blames(why)).orElse(true));
     }
   }

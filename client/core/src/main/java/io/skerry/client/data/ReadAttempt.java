@@ -146,7 +146,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
     synchronized (lock) {
       if (!ended()) {
         boolean blame = ErrorTrailer.detail(cause).map(Failures::blames).orElse(true);
-        over(Failures.words(cause), blame);
+        over(ErrorTrailer.reason(cause), blame);
       }
     }
   }

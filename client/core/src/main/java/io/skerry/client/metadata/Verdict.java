@@ -80,8 +80,7 @@ record Verdict(
 
   private static Verdict ofTransport(Throwable failure) {
     Status status = Status.fromThrowable(failure);
-    String description = status.getDescription();
-    String message = status.getCode() + (description == null ? "" : ": " + description);
+    String message = ErrorTrailer.reason(failure);
     Optional<String> nobody = Optional.empty();
     Optional<SSLException> tls = cause(failure, SSLException.class);
     if (tls.filter(Channels::unanswered).isPresent()) {

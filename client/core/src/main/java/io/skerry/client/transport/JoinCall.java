@@ -130,7 +130,7 @@ public final class JoinCall {
         return verified(ask(server, ATTEMPT_SECONDS * Math.min(ATTEMPT_GROWTH_MAX, attempt)));
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
-        last = server + ": " + words(e, detail);
+        last = server + ": " + stranger(e).orElseGet(() -> ErrorTrailer.reason(e));
         Optional<String> leader = leader(detail);
         if (leader.isPresent() && !leader.get().equals(server)) {
           servers.remove(leader.get());
@@ -164,11 +164,6 @@ public final class JoinCall {
       String message = detail.get().getMessage();
       throw new SkerryException(code, "", message.isEmpty() ? code.text() : message);
     }
-  }
-
-  private static String words(StatusRuntimeException e, Optional<ErrorDetail> detail) {
-    return stranger(e)
-        .orElseGet(() -> detail.map(ErrorDetail::getMessage).orElse(e.getStatus().toString()));
   }
 
   /// Why the server is not one of the token's cluster, if that is what failed.

@@ -147,7 +147,7 @@ public final class MembershipLoop implements AutoCloseable {
     if (reached) {
       log.atWarn()
           .addKeyValue("server", leader.address())
-          .addKeyValue("why", e.getMessage())
+          .addKeyValue("why", ErrorTrailer.reason(e))
           .log("heartbeat-missed");
     }
     reached = false;
@@ -169,7 +169,7 @@ public final class MembershipLoop implements AutoCloseable {
       HeartbeatReply reply = leader.heartbeat(request(true));
       log.atInfo().addKeyValue("node", reply.getNode()).log("left");
     } catch (StatusRuntimeException e) {
-      log.atWarn().addKeyValue("why", e.getMessage()).log("left-unheard");
+      log.atWarn().addKeyValue("why", ErrorTrailer.reason(e)).log("left-unheard");
     }
   }
 
