@@ -68,9 +68,7 @@ public final class DevPartition implements Callable<Integer> {
     Relays relays = new Relays(cluster);
     relays.place();
     List<String> names = names(cluster);
-    Set<String> cut = new TreeSet<>(relays.cutOff());
-    cut.addAll(names);
-    relays.cutOff(cut);
+    relays.change(cut -> cut.addAll(names));
     Terminal terminal = shell.terminal();
     names.forEach(name -> terminal.line("cut off " + name));
     return ExitCode.DONE;
@@ -84,11 +82,11 @@ public final class DevPartition implements Callable<Integer> {
     }
     List<String> names = node.equals("all") ? List.copyOf(cut) : names(cluster);
     for (String name : names) {
-      if (!cut.remove(name)) {
+      if (!cut.contains(name)) {
         throw Failure.of(name + " is not cut off; cut off: " + String.join(", ", cut));
       }
     }
-    relays.cutOff(cut);
+    relays.change(now -> now.removeAll(names));
     names.forEach(name -> shell.terminal().line("joined " + name));
     return ExitCode.DONE;
   }

@@ -165,9 +165,12 @@ public final class LocalCluster {
   /// servers at once.
   public void locked(Step step) throws IOException {
     Files.createDirectories(layout.folder());
+    locked(layout.folder().resolve("lock"), step);
+  }
+
+  static void locked(Path lock, Step step) throws IOException {
     try (FileChannel channel =
-        FileChannel.open(
-            layout.folder().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       // The lock ends with the channel.
       new Deadline(LOCK_WAIT, "the end of another skerry dev command")
           .await(() -> channel.tryLock() != null, () -> {});

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// The relay of a local cluster: puts the servers behind it and tells it whom to cut off. A cluster
 /// has none until its first partition, because every byte that passes it costs time.
@@ -101,13 +102,19 @@ final class Relays {
     }
   }
 
-  /// Cuts exactly these nodes off, and returns when it is so.
-  void cutOff(Set<String> nodes) throws IOException {
-    Set<String> wanted = new TreeSet<>(nodes);
+  /// Changes which nodes are cut off, and returns when it is so. Commands take turns, but not with
+  /// those that start servers: these may wait for a partition to end.
+  void change(Consumer<Set<String>> change) throws IOException {
     folder.create();
-    folder.cut(wanted);
-    new Deadline(OBEYS, "the partition")
-        .await(() -> folder.cutDone().equals(wanted), this::checkAlive);
+    LocalCluster.locked(
+        folder.lock(),
+        () -> {
+          Set<String> wanted = new TreeSet<>(cutOff());
+          change.accept(wanted);
+          folder.cut(wanted);
+          new Deadline(OBEYS, "the partition")
+              .await(() -> folder.cutDone().equals(wanted), this::checkAlive);
+        });
   }
 
   private void restart(ServerProcess process) throws IOException {

@@ -32,6 +32,11 @@ public record RelayFolder(Path cluster) {
     return folder().resolve("cut.done");
   }
 
+  /// Held by who changes what is cut off.
+  public Path lock() {
+    return folder().resolve("lock");
+  }
+
   public Path log() {
     return folder().resolve("log");
   }
