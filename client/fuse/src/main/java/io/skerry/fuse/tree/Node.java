@@ -41,8 +41,27 @@ public final class Node {
     this.type = type;
   }
 
-  /// A name in a directory.
-  record Link(long parent, String name) {}
+  /// A name in a directory. Ordered, so that maps stay fast with names that were chosen to collide.
+  record Link(long parent, String name) implements Comparable<Link> {
+    private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+    /// Knuth's multiplicative hashing: with that of a record, t1/f20 and t2/f10 have the same.
+    @Override
+    public int hashCode() {
+      return (int) ((parent * GOLDEN + name.hashCode()) * GOLDEN >>> Integer.SIZE);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Link link && parent == link.parent && name.equals(link.name);
+    }
+
+    @Override
+    public int compareTo(Link other) {
+      int order = Long.compare(parent, other.parent);
+      return order != 0 ? order : name.compareTo(other.name);
+    }
+  }
 
   public long keptUntilNanos() {
     return keptUntilNanos;

@@ -104,6 +104,9 @@ public final class NodeTable {
   }
 
   private void put(Link link, Node node) {
+    if (!node.links.isEmpty() && node.links.getLast().equals(link)) {
+      return; // as for nearly every part of every path
+    }
     Node before = byLink.get(link);
     if (before != node) {
       remove(link);

@@ -3,6 +3,7 @@ package io.skerry.fuse.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -12,6 +13,7 @@ import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// /demo/top is mounted; it has a directory a with a file f in it, and a file g.
@@ -60,6 +62,17 @@ final class NodeTableTest {
   private void stale(Node node) {
     FuseFailure failure = assertThrows(FuseFailure.class, () -> nodes.path(node));
     assertEquals(Errno.ESTALE, failure.errno());
+  }
+
+  @Test
+  void numberedNamesInNumberedDirectoriesHaveHashesOfTheirOwn() {
+    long hashes =
+        IntStream.range(0, 16_000)
+            .map(number -> new Node.Link(2 + number % 16, "part-" + number / 16).hashCode())
+            .distinct()
+            .count();
+
+    assertTrue(hashes > 15_990, hashes + " hashes");
   }
 
   @Test
