@@ -48,7 +48,7 @@ public final class Node {
     /// Knuth's multiplicative hashing: with that of a record, t1/f20 and t2/f10 have the same.
     @Override
     public int hashCode() {
-      return (int) ((parent * GOLDEN + name.hashCode()) * GOLDEN >>> Integer.SIZE);
+      return (int) (((parent * GOLDEN + name.hashCode()) * GOLDEN) >>> Integer.SIZE);
     }
 
     @Override
