@@ -27,7 +27,7 @@ public final class NodeList implements Callable<Integer> {
   /// So that s9 comes before s10.
   private static final Comparator<ClusterDescription.Node> ORDER =
       Comparator.comparing(ClusterDescription.Node::role)
-          .thenComparing(node -> node.name().length())
+          .thenComparingInt(node -> node.name().length())
           .thenComparing(ClusterDescription.Node::name);
 
   private final Shell shell;
