@@ -62,7 +62,8 @@ public final class Lookahead {
       if (directory) {
         list(new Directory(as, next.inode()), FileSystem.byNumber(path, next.inode()));
       } else {
-        early.begin(as, path, nodes.ofInode(next.inode()).map(Node::pagesVersion).orElse(0L));
+        early.begin(
+            as, path, nodes.ofInode(next.inode()).map(it -> it.pages().version()).orElse(0L));
       }
     }
     if (directory) {

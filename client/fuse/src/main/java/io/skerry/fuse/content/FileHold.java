@@ -90,13 +90,11 @@ final class FileHold {
     return last.isPresent() && (last.get().mode() & SET_ID) != 0;
   }
 
+  /// Unless the content is known to have changed since the file looked like this.
   void seen(FileStatus status) {
-    last = Optional.of(status);
-  }
-
-  /// Whether the content has changed since the file looked like this.
-  boolean outdates(FileStatus status) {
-    return last.isPresent() && status.version() < last.get().version();
+    if (last.isEmpty() || status.version() >= last.get().version()) {
+      last = Optional.of(status);
+    }
   }
 
   SharedReader open(FileSystem as, String path) throws SkerryException, FuseFailure {
@@ -137,7 +135,7 @@ final class FileHold {
   void uses(FileSystem as, FileEditor editor) {
     writing = openedBy(as, editor.byNumber());
     waysToWrite.put(as, editor.byNumber());
-    last = Optional.of(editor.status());
+    seen(editor.status());
   }
 
   /// For one who has opened it for writing.

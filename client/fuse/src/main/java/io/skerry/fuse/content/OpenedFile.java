@@ -8,24 +8,32 @@ import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.DirtyBytes.Stretch;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.fuse.tree.KernelPages;
 import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// One file that is open in the mount, whoever has it open: all see at once what one writes. What
 /// is written waits here, is handed on to the library when it is much, and committed by {@link
 /// #commit}. Reads go to the version that was opened last, with what waits laid over it. An error
 /// of writing sticks until the file is opened for writing again.
 public final class OpenedFile {
+  private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final OpenedFiles all;
   private final Node node;
-  private final DirtyBytes waiting;
+  private final KernelPages pages;
+  private final Uncommitted uncommitted;
 
-  /// Guarded by the map of open files.
-  int holders;
+  final AtomicInteger holders = new AtomicInteger();
 
   private final FileHold hold;
   private boolean gone;
@@ -36,19 +44,14 @@ public final class OpenedFile {
   /// Of the last version that is known.
   private long committedSize;
 
-  /// Whether what waits goes to the end of the file, wherever that is then.
-  private boolean appending;
-
-  /// End of what was handed on and is not yet committed; 0 for nothing.
-  private long handedOnEnd;
-
-  private Instant lastWrite = Instant.EPOCH;
+  private long calmNanos = System.nanoTime();
   private final WriteFailures failures = new WriteFailures();
 
   OpenedFile(OpenedFiles all, Node node) {
     this.all = all;
     this.node = node;
-    this.waiting = new DirtyBytes(all.dirtyBytes);
+    this.pages = node.pages();
+    this.uncommitted = new Uncommitted(all.dirtyBytes);
     this.hold = new FileHold(all.nodes, all.early, node);
     this.writers = new Writers(hold);
   }
@@ -73,25 +76,17 @@ public final class OpenedFile {
     return hold.byNumber(as);
   }
 
-  /// Opens what was committed last, unless something waits for the end of the one before.
+  /// Opens what was committed last.
   synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseFailure {
-    SharedReader opened = hold.open(as, path);
-    if (!appends()) {
-      show(opened);
+    if (uncommitted.partlyAppended()) {
+      commit();
     }
-  }
-
-  /// After it was opened: whether the kernel may keep its pages; if not it drops them.
-  public synchronized boolean keepsPages() {
-    long version = clean() ? hold.last().version() : 0;
-    boolean same = version != 0 && node.pagesVersion() == version;
-    node.pagesAre(version);
-    return same;
+    show(hold.open(as, path));
   }
 
   synchronized void openToWrite(FileSystem as, String path) throws SkerryException, FuseFailure {
     FileEditor opened = hold.edit(as, path);
-    if (clean()) {
+    if (uncommitted.isEmpty()) {
       made(as, opened);
     } else {
       opened.close();
@@ -102,82 +97,77 @@ public final class OpenedFile {
     failures.openedAgain();
     writers.use(opened);
     hold.uses(as, opened);
-    forgetVersion(opened.status().size());
-  }
-
-  private boolean clean() {
-    return waiting.isEmpty() && handedOnEnd == 0;
-  }
-
-  /// What waits has its place from the size that is known, and can be laid over no other version.
-  private boolean appends() {
-    return appending && !clean();
+    catchUp();
   }
 
   private void show(SharedReader opened) {
-    forgetVersion(hold.last().size());
+    catchUp();
     version = Optional.of(new ReadAhead(opened, all.streams, all.early));
   }
 
-  private void forgetVersion(long size) {
+  /// Goes on with the file as it was seen last; the next read opens it.
+  private void catchUp() {
+    forgetVersion();
+    committedSize = hold.last().size();
+    pages.show(hold.last().version());
+  }
+
+  private void forgetVersion() {
     version.ifPresent(ReadAhead::close);
     version = Optional.empty();
-    committedSize = size;
   }
 
   /// The size with everything that was written here; before it is open, the one that others tell.
   public synchronized long size(long told) {
-    long committed = hold.known().isPresent() ? committedSize : told;
-    return Math.max(committed, Math.max(handedOnEnd, waiting.end()));
+    return uncommitted.size(hold.known().isPresent() ? committedSize : told);
   }
 
   /// The same without holes, and never too little: `tar` does not read a file without blocks.
   public synchronized long storedBytes(FileStatus told) {
-    boolean known = clean() && node.mappers() == 0;
+    boolean known = uncommitted.isEmpty() && node.mappers() == 0;
     return known ? hold.known().orElse(told).storedBytes() : size(told.size());
   }
 
   /// Whether it is open for writing.
   public synchronized boolean written() {
-    return !writers.isEmpty() || !clean();
+    return !writers.isEmpty() || !uncommitted.isEmpty();
   }
 
   /// When something was written that is not yet committed.
   public synchronized Optional<Instant> changed() {
-    return clean() ? Optional.empty() : Optional.of(lastWrite);
+    return uncommitted.lastWrite();
   }
 
   /// Takes note of what the service says: whoever reads next sees what others have committed.
   public synchronized void noticed(FileStatus status) {
-    if (hold.outdates(status)) {
-      return; // it was asked for before a commit that has ended since
-    }
+    Optional<FileStatus> before = hold.known();
     hold.seen(status);
-    if (appends()) {
-      return;
+    boolean same = before.isPresent() && before.get().version() == hold.last().version();
+    if (!same && !uncommitted.partlyAppended()) {
+      catchUp();
     }
-    boolean same =
-        version.isPresent()
-            ? version.get().reader().status().version() == status.version()
-            : committedSize == status.size();
-    if (!same) {
-      forgetVersion(status.size());
+    if (!same && before.isPresent()) {
+      calmNanos = System.nanoTime() + CONTENDED_NANOS;
     }
   }
 
+  /// Whether it has several handles, and was appended to or changed elsewhere a moment ago.
+  public synchronized boolean contended() {
+    return holders.get() > 1 && calmNanos - System.nanoTime() > 0;
+  }
+
+  /// As it was seen last.
+  public synchronized boolean hasHoles() {
+    return hold.last().storedBytes() < hold.last().size();
+  }
+
   /// Looks at what others have committed, as who has just got a lock must.
-  ///
-  /// @return whether what the kernel keeps of the content may be old
-  public synchronized boolean look() throws SkerryException {
-    if (appends()) {
+  public synchronized void look() throws SkerryException {
+    if (uncommitted.partlyAppended()) {
       commit();
     }
     FileAccess access = hold.access(/* toWrite= */ false).orElseThrow();
-    FileStatus now = access.files().stat(access.path());
-    noticed(now);
-    boolean old = now.version() != node.pagesVersion();
-    node.pagesAre(now.version());
-    return old;
+    noticed(access.files().stat(access.path()));
   }
 
   /// The file as it was seen last, for when the service has nothing left of it but contents.
@@ -192,36 +182,46 @@ public final class OpenedFile {
   }
 
   /// Reads all that is there of a stretch as long as the target.
-  public int read(long position, MemorySegment target) throws SkerryException, FuseFailure {
+  ///
+  /// @param thread for which the kernel asks
+  public int read(long position, MemorySegment target, int thread)
+      throws SkerryException, FuseFailure {
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
     try {
-      return readOnce(position, target);
+      return readOnce(position, target, thread, over);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
       }
       // The version that was open can no longer be had: a handle goes on with the present one.
       synchronized (this) {
-        forgetVersion(committedSize);
+        forgetVersion();
       }
-      return readOnce(position, target);
+      return readOnce(position, target, thread, over);
+    } finally {
+      over.complete(true);
     }
   }
 
-  private int readOnce(long position, MemorySegment target) throws SkerryException, FuseFailure {
+  private int readOnce(long position, MemorySegment target, int thread, CompletableFuture<?> over)
+      throws SkerryException, FuseFailure {
+    long to = position + target.byteSize();
     Optional<ReadAhead> source;
-    List<Stretch> over;
+    List<Stretch> newer;
     int wanted;
     synchronized (this) {
-      if (handedOnEnd > 0) {
+      if (uncommitted.hide(to, committedSize)) {
         commit();
       }
       source = version().map(ReadAhead::forOneRead);
-      over = waiting.between(position, position + target.byteSize());
-      wanted = (int) Math.min(target.byteSize(), Math.max(0, size(0) - position));
+      newer = uncommitted.over(position, to);
+      long size = uncommitted.readable(committedSize);
+      wanted = (int) (Math.clamp(size, position, to) - position);
+      pages.read(position, to, size, thread, over);
     }
     int got = source.isEmpty() ? 0 : source.get().read(position, target.asSlice(0, wanted));
     target.asSlice(got, wanted - got).fill((byte) 0);
-    for (Stretch stretch : over) {
+    for (Stretch stretch : newer) {
       stretch.copyTo(target.asSlice(stretch.position() - position));
     }
     return wanted;
@@ -230,31 +230,32 @@ public final class OpenedFile {
   private Optional<ReadAhead> version() throws SkerryException, FuseFailure {
     if (version.isEmpty() && committedSize > 0) {
       show(hold.openAgain());
-      if (hold.last().version() != node.pagesVersion()) {
-        node.pagesAre(0); // the kernel will have some of both
-      }
     }
     return version;
   }
 
-  /// Takes over the array. Bytes that are appended go to the end, whatever the position.
-  public synchronized void write(FileSystem as, long position, byte[] content, boolean append)
+  /// Bytes that are appended go to the end, whatever their position.
+  ///
+  /// @param thread that writes them
+  public synchronized void write(FileSystem as, Operation.Write write, int thread)
       throws SkerryException {
     failures.requireUsable();
-    if (append != appending || hold.setsIds()) {
+    if (write.append() != uncommitted.appending() || hold.setsIds()) {
       commit();
       writers.become(as);
-      appending = append;
     }
-    if (append) {
-      node.pagesAre(0); // the kernel keeps nothing of it
+    byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
+    boolean many = uncommitted.put(write.offset(), content, write.append());
+    if (write.append()) {
+      pages.outdate(); // the kernel does not know where they go
+      calmNanos = System.nanoTime() + CONTENDED_NANOS;
+    } else if (!write.mapped()) {
+      pages.written(write.offset(), write.offset() + content.length, thread);
     }
-    waiting.put(append ? size(0) : position, content);
-    lastWrite = Instant.now();
     if (hold.setsIds()) {
       // Whoever looks sees at once that the file is no such program any more.
       commit();
-    } else if (waiting.many()) {
+    } else if (many) {
       sticking(this::handOn);
     }
   }
@@ -264,24 +265,23 @@ public final class OpenedFile {
       step.run();
     } catch (SkerryException | RuntimeException | Error e) {
       failures.happened(e);
-      waiting.clear();
-      handedOnEnd = 0;
-      node.pagesAre(0); // the kernel has what was never committed
+      uncommitted.clear();
+      pages.outdate(); // the kernel has what was never committed
       writers.drop();
+      catchUp();
       throw e;
     }
   }
 
   private void handOn() throws SkerryException {
-    handedOnEnd = Math.max(handedOnEnd, waiting.end());
-    writers.write(appending, waiting.takeAll());
+    writers.write(uncommitted.appending(), uncommitted.handOn());
   }
 
   /// Makes everything that was written durable and visible to all; answers the file as it is seen
   /// here; empty if it was never opened.
   public synchronized Optional<FileStatus> commit() throws SkerryException {
     failures.requireUsable();
-    if (!clean()) {
+    if (!uncommitted.isEmpty()) {
       sticking(() -> store(GivenAttributes.NONE));
     }
     return hold.known();
@@ -308,7 +308,7 @@ public final class OpenedFile {
   public synchronized Optional<FileStatus> commit(FileSystem as, GivenAttributes given)
       throws SkerryException {
     failures.requireUsable();
-    if (clean()) {
+    if (uncommitted.isEmpty()) {
       return Optional.empty();
     }
     boolean other = !given.in(hold.last());
@@ -318,34 +318,32 @@ public final class OpenedFile {
 
   private void store(GivenAttributes given) throws SkerryException {
     handOn();
-    FileEditor writer = writers.get(appending);
+    FileEditor writer = writers.get(uncommitted.appending());
     writer.sync(given);
-    handedOnEnd = 0;
+    uncommitted.clear();
+    pages.committed(writer.status().version());
     hold.seen(writer.status());
-    long next = node.pagesVersion() + 1;
-    node.pagesAre(next > 1 && writer.status().version() == next ? next : 0);
-    forgetVersion(writer.status().size());
+    catchUp();
   }
 
   /// Commits though nobody has asked for it. What was all here waits on after a passing refusal.
   synchronized void writeBack() throws SkerryException {
-    if (!clean()) {
+    if (!uncommitted.isEmpty()) {
       sticking(this::storeOrKeep);
     }
   }
 
   private void storeOrKeep() throws SkerryException {
-    List<Stretch> kept = handedOnEnd == 0 ? waiting.between(0, waiting.end()) : List.of();
+    List<Stretch> kept = uncommitted.copies();
     try {
       store(GivenAttributes.NONE);
     } catch (SkerryException e) {
       if (kept.isEmpty() || !WriteBack.PASSING.contains(e.errorCode())) {
         throw e;
       }
-      handedOnEnd = 0;
-      writers.failed(appending);
+      writers.failed(uncommitted.appending());
       all.log.accept("what was written is not committed yet: " + e.getMessage());
-      kept.forEach(stretch -> waiting.put(stretch.position(), stretch.content()));
+      uncommitted.restore(kept);
     }
   }
 
@@ -364,11 +362,8 @@ public final class OpenedFile {
   public synchronized FileStatus truncate(FileSystem as, long size) throws SkerryException {
     commit();
     writers.become(as);
-    sticking(
-        () -> {
-          hold.seen(writers.truncate(size));
-          forgetVersion(size);
-        });
+    sticking(() -> hold.seen(writers.truncate(size)));
+    catchUp();
     return hold.last();
   }
 
@@ -376,10 +371,10 @@ public final class OpenedFile {
   public synchronized void change(FileSystem as, ContentChange change) throws SkerryException {
     commit();
     writers.become(as);
-    forgetVersion(committedSize); // it may be made though it fails
+    forgetVersion(); // it may be made though it fails
     FileAccess access = hold.writer();
     hold.seen(change.make(access.files(), access.path()));
-    committedSize = hold.last().size();
+    catchUp();
   }
 
   /// Commits the rest and ends.
@@ -389,9 +384,9 @@ public final class OpenedFile {
         commit();
       }
     } finally {
-      waiting.clear();
+      uncommitted.clear();
       writers.drop();
-      forgetVersion(committedSize); // a `stat` may still look at it
+      forgetVersion();
       hold.close();
     }
   }

@@ -77,7 +77,7 @@ public final class OpenedFiles {
         node.id(),
         (id, known) -> {
           OpenedFile file = known == null ? new OpenedFile(this, node) : known;
-          file.holders++;
+          file.holders.incrementAndGet();
           return file;
         });
   }
@@ -87,14 +87,18 @@ public final class OpenedFiles {
     return Optional.ofNullable(open.get(node.id()));
   }
 
+  /// How many it has.
+  public int handles(Node node) {
+    return of(node).map(file -> file.holders.get()).orElse(0);
+  }
+
   /// Gives a handle back. What was written is committed with the last one.
   public void release(OpenedFile file) {
     Node node = file.node();
     open.computeIfPresent(
         node.id(),
         (id, known) -> {
-          known.holders--;
-          if (known.holders > 0) {
+          if (known.holders.decrementAndGet() > 0) {
             return known;
           }
           finish(known);

@@ -34,11 +34,16 @@ final class AttributeOperations {
   }
 
   /// A directory or fifo that has lost its name may be open, or somebody's working directory.
-  void get(Node node, Reply reply) throws SkerryException, FuseFailure {
+  void get(Node node, int thread, Reply reply) throws SkerryException, FuseFailure {
     try {
       KeptStatus found = surface.kept(node);
       surface.allow(node, found, reply);
       reply.known(surface.attributes(node, found.status()));
+      // The kernel takes no size from an answer that a drop has overtaken, and asks again at the
+      // next read. Who is alone with the file is spared that: he drops its pages before he reads.
+      if (surface.opened().handles(node) != 1 || !node.pages().endIsOf(thread)) {
+        surface.sizeIsTold(node, reply);
+      }
     } catch (SkerryException e) {
       boolean gone = e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.NOT_FOUND;
       reply.known(node.told().filter(_ -> gone).orElseThrow(() -> e).unlinked());

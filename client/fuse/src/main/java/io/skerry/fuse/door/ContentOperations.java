@@ -18,7 +18,6 @@ import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
-import java.lang.foreign.ValueLayout;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -41,11 +40,21 @@ final class ContentOperations {
   private final LockOperations locks = new LockOperations();
   private final ClosingHandles closing = new ClosingHandles(RELEASE_PATIENCE);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
+
+  /// By handle, what is to be run when the kernel has dropped the pages of its file. It does so
+  /// before the open returns, which the first request through the handle shows.
+  private final Map<Long, Runnable> dropping = new ConcurrentHashMap<>();
+
   private final AtomicLong lastHandle = new AtomicLong();
+  private volatile boolean mapsDirectHandles;
 
   ContentOperations(OpenedFiles opened, Lookahead ahead) {
     this.opened = opened;
     this.ahead = ahead;
+  }
+
+  void begin(boolean mapsDirect) {
+    mapsDirectHandles = mapsDirect;
   }
 
   /// A descriptor of some process, as the kernel holds it.
@@ -72,7 +81,7 @@ final class ContentOperations {
 
     /// 1 if the file may be mapped for writing through it, else 0.
     int mappers() {
-      return reads.isPresent() && writes && !direct ? 1 : 0;
+      return reads.isPresent() && writes ? 1 : 0;
     }
 
     void requireReads() throws SkerryException, FuseFailure {
@@ -92,6 +101,7 @@ final class ContentOperations {
     if (handle == null) {
       throw new FuseFailure(Errno.EBADF);
     }
+    Optional.ofNullable(dropping.remove(number)).ifPresent(Runnable::run);
     return handle;
   }
 
@@ -101,7 +111,7 @@ final class ContentOperations {
     return handle != null && handle.writes();
   }
 
-  void open(Surface surface, Node node, Operation.Open open, Reply reply)
+  void open(Surface surface, Node node, Operation.Open open, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     if (node.type() != FileType.REGULAR) {
       throw new FuseFailure(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
@@ -117,21 +127,27 @@ final class ContentOperations {
     }
     OpenedFile file = opened.open(surface.files(), node, reads, writes);
     Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
-    answer(handle, reply);
-    if (handle.mappers() > 0) {
-      reply.outdateAttributes(node.id()); // they may show holes
+    answer(handle, thread, reply);
+    if (handle.mappers() > 0 && file.hasHoles()) {
+      reply.outdateAttributes(node.id()); // they may show them
     }
   }
 
-  private void answer(Handle handle, Reply reply) {
+  private void answer(Handle handle, int thread, Reply reply) {
     long number = lastHandle.incrementAndGet();
     handles.put(number, handle);
     handle.file().node().addMappers(handle.mappers());
-    int kept = handle.file().keepsPages() ? OpenFlags.KEEP_PAGES : 0;
-    reply.opened(number, handle.direct() ? OpenFlags.DIRECT : kept);
+    // Beside others the kernel may miss how a file grows, and end a read too early.
+    boolean direct =
+        handle.direct() || (mapsDirectHandles && !handle.writes() && handle.file().contended());
+    Optional<Runnable> drop =
+        direct ? Optional.empty() : handle.file().node().pages().dropAtOpen(thread);
+    drop.ifPresent(done -> dropping.put(number, done));
+    int kept = drop.isEmpty() ? OpenFlags.KEEP_PAGES : 0;
+    reply.opened(number, direct ? kept | OpenFlags.DIRECT : kept);
   }
 
-  void create(Surface surface, Node parent, Operation.Create create, Reply reply)
+  void create(Surface surface, Node parent, Operation.Create create, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     String path = surface.nodes().path(parent, create.name());
     CreateOptions options =
@@ -157,7 +173,7 @@ final class ContentOperations {
       file.truncate(surface.files(), 0);
     }
     reply.entry(node.id(), surface.attributes(node, status));
-    answer(Handle.of(file, surface.files(), reads, true, create.flags()), reply);
+    answer(Handle.of(file, surface.files(), reads, true, create.flags()), thread, reply);
   }
 
   /// Opens what has come since the kernel looked. Whether a link is followed, and where to, is for
@@ -185,27 +201,30 @@ final class ContentOperations {
     }
   }
 
-  void read(Operation.Read read, Reply reply) throws SkerryException, FuseFailure {
+  void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(read.handle());
     handle.requireReads();
     locks.require(handle.file());
     int wanted = Math.min(read.size(), READ_BYTES_MAX);
-    reply.filled(handle.file().read(read.offset(), reply.unfilled(wanted)));
+    reply.filled(handle.file().read(read.offset(), reply.unfilled(wanted), thread));
   }
 
-  void write(Operation.Write write, Reply reply) throws SkerryException, FuseFailure {
+  void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(write.handle());
     if (!handle.writes()) {
       throw new FuseFailure(Errno.EBADF);
     }
-    byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
     locks.require(handle.file());
-    handle.file().write(handle.opener(), write.offset(), content, write.append());
+    handle.file().write(handle.opener(), write, thread);
     // The kernel is sure to send an FSYNC only after what has gone through its cache.
     if (write.sync() && (handle.direct() || write.uncached())) {
       handle.commit();
     }
-    reply.int32(content.length).int32(0);
+    Node node = handle.file().node();
+    if (write.append() && handle.direct() && node.pages().endIsOld()) {
+      reply.dropFirst(node.id(), node.pages()::dropEnd);
+    }
+    reply.int32((int) write.data().byteSize()).int32(0);
   }
 
   FileStatus truncate(long number, long size) throws SkerryException, FuseFailure {
@@ -294,10 +313,8 @@ final class ContentOperations {
   }
 
   void release(Operation.Release release) throws SkerryException, FuseFailure {
-    Handle handle = handles.remove(release.handle());
-    if (handle == null) {
-      throw new FuseFailure(Errno.EBADF);
-    }
+    Handle handle = handle(release.handle());
+    handles.remove(release.handle());
     OpenedFile file = handle.file();
     file.node().addMappers(-handle.mappers());
     try {

@@ -33,9 +33,15 @@ public final class KernelKeeper implements AnswerKeeper {
     inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::forget));
   }
 
+  /// Only if it may keep something: a notice also makes it ignore the size that it is being told,
+  /// by which the holder of a lock is about to seek the end.
+  private void forget(Node node) {
+    node.allowed().ifPresent(times -> forget(node, times));
+  }
+
   /// A node that the kernel does not know is one that it is just being told of, or has forgotten
   /// and not yet said so.
-  private void forget(Node node) {
+  private void forget(Node node, long times) {
     while (!told(node) && node.keptUntilNanos() - System.nanoTime() > 0) {
       Optional<Node> known = nodes.ofInode(node.inode());
       if (known.isEmpty() || Thread.currentThread().isInterrupted()) {
@@ -43,6 +49,7 @@ public final class KernelKeeper implements AnswerKeeper {
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
+    node.takenBack(times);
   }
 
   private boolean told(Node node) {

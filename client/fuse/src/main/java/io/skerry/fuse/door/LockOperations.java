@@ -86,9 +86,8 @@ final class LockOperations {
     if (taken(access(file, !set.wholeFile() && spec.exclusive()), spec, waiting).isEmpty()) {
       throw new FuseFailure(Errno.EAGAIN);
     }
-    if (file.look()) {
-      reply.invalidate(file.node().id());
-    }
+    file.look();
+    reply.dropFirst(file.node().id(), file.node().pages()::dropAll);
   }
 
   /// @param waiting whoever waits hears signals; empty for one who does not

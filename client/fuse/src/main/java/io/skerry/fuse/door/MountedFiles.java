@@ -54,6 +54,11 @@ public final class MountedFiles implements RequestHandler {
   }
 
   @Override
+  public void begin(boolean mapsDirectHandles) {
+    contents.begin(mapsDirectHandles);
+  }
+
+  @Override
   public void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
     boolean commits =
         operation instanceof Operation.Release release
@@ -65,8 +70,9 @@ public final class MountedFiles implements RequestHandler {
                 face(callers.files(header), reply.moment()),
                 nodes.node(header.node()),
                 onNode,
+                header.pid(),
                 reply);
-        case Operation.OnHandle onHandle -> onHandle(onHandle, reply);
+        case Operation.OnHandle onHandle -> onHandle(onHandle, header.pid(), reply);
         case Operation.OnMount onMount -> onMount(header.node(), onMount, reply);
       }
     } catch (SkerryException e) {
@@ -82,10 +88,10 @@ public final class MountedFiles implements RequestHandler {
 
   /// Whatever is no directory is reached by the name that it had last. If that is gone the kernel
   /// is to look again: the caller may have come by another one, or want to make the file.
-  private void reaching(Face face, Node node, Operation.OnNode operation, Reply reply)
+  private void reaching(Face face, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     try {
-      onNode(face, node, operation, reply);
+      onNode(face, node, operation, thread, reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY) {
         throw new FuseFailure(Errno.ESTALE);
@@ -94,7 +100,7 @@ public final class MountedFiles implements RequestHandler {
     }
   }
 
-  private void onNode(Face face, Node node, Operation.OnNode operation, Reply reply)
+  private void onNode(Face face, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     Surface surface = face.surface();
     switch (operation) {
@@ -107,25 +113,25 @@ public final class MountedFiles implements RequestHandler {
       case Operation.Unlink unlink -> face.names().unlink(node, unlink);
       case Operation.RemoveDirectory remove -> face.names().removeDirectory(node, remove);
       case Operation.Rename rename -> face.names().rename(node, rename);
-      case Operation.GetAttributes _ -> face.attributes().get(node, reply);
+      case Operation.GetAttributes _ -> face.attributes().get(node, thread, reply);
       case Operation.SetAttributes set -> face.attributes().set(node, set, reply);
       case Operation.Access access -> face.attributes().access(node, access);
       case Operation.GetExtendedAttribute get -> face.extended().get(node, get, reply);
       case Operation.ListExtendedAttributes list -> face.extended().list(node, list, reply);
       case Operation.SetExtendedAttribute set -> face.extended().set(node, set);
       case Operation.RemoveExtendedAttribute remove -> face.extended().remove(node, remove);
-      case Operation.Open open -> contents.open(surface, node, open, reply);
-      case Operation.Create create -> contents.create(surface, node, create, reply);
+      case Operation.Open open -> contents.open(surface, node, open, thread, reply);
+      case Operation.Create create -> contents.create(surface, node, create, thread, reply);
       case Operation.OpenDirectory _ -> directories.open(surface, node, reply);
       case Operation.ReadDirectory read -> directories.read(surface, node, read, reply);
     }
   }
 
-  private void onHandle(Operation.OnHandle operation, Reply reply)
+  private void onHandle(Operation.OnHandle operation, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     switch (operation) {
-      case Operation.Read read -> contents.read(read, reply);
-      case Operation.Write write -> contents.write(write, reply);
+      case Operation.Read read -> contents.read(read, thread, reply);
+      case Operation.Write write -> contents.write(write, thread, reply);
       case Operation.Flush flush -> contents.flush(flush);
       case Operation.Sync sync -> contents.sync(sync);
       case Operation.Seek seek -> contents.seek(seek, reply);

@@ -166,6 +166,15 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
     nodes.remember(node, new Known(parent.id(), name, files, moment, found));
     allow(node, found, reply);
     reply.entry(node.id(), attributes(node, found.status()));
+    sizeIsTold(node, reply);
+  }
+
+  /// After the size was written into the answer to a look. Not for changes: they hold locks that a
+  /// drop would wait for.
+  void sizeIsTold(Node node, Reply reply) {
+    if (opened.of(node).isPresent() && node.pages().endIsOld()) {
+      reply.dropFirst(node.id(), node.pages()::dropEnd);
+    }
   }
 
   /// Answers with what a name leads to since a moment ago.

@@ -1,7 +1,6 @@
 package io.skerry.fuse.protocol;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -118,6 +116,7 @@ public final class FuseServer {
                 + Negotiation.MINOR_MIN
                 + " is needed (Linux 5.4)");
       }
+      handler.begin(offer.get().mapsDirectHandles());
       offer.get().answer(reply, !staleness.isZero());
       wire.write(reply.finished(header.unique(), 0));
       return true;
@@ -190,7 +189,25 @@ public final class FuseServer {
       error = broken(header, e);
     }
     statistics.countAnswer(header.opcode());
-    return silent(header.opcode()) ? OptionalInt.empty() : OptionalInt.of(error);
+    boolean none = silent(header.opcode()) || (error == 0 && putOff(header, reply, own));
+    return none ? OptionalInt.empty() : OptionalInt.of(error);
+  }
+
+  /// Whether it is sent later, when the kernel has dropped pages.
+  private boolean putOff(RequestHeader header, Reply reply, Wire own) {
+    Optional<Reply.Drop> drop = reply.drop();
+    if (drop.isEmpty()) {
+      return false;
+    }
+    byte[] answer = reply.forLater();
+    return later.start(
+        header.unique(),
+        _ -> {
+          try (Arena arena = Arena.ofConfined()) {
+            Reply same = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(answer);
+            send(own.shared(), same, header.unique(), dropped(header, drop.get()));
+          }
+        });
   }
 
   /// Waits without holding up others.
@@ -200,37 +217,20 @@ public final class FuseServer {
       Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, signals);
       int error = handled(header, lock, reply);
       statistics.countAnswer(header.opcode());
-      Wire out = own.shared();
-      Optional<MemorySegment> notice = reply.notice();
-      if (error == 0 && notice.isPresent()) {
-        error = told(header, out, notice.get().toArray(Layouts.BYTE));
+      if (error == 0 && reply.drop().isPresent()) {
+        error = dropped(header, reply.drop().get());
       }
-      send(out, reply, header.unique(), error);
+      send(own.shared(), reply, header.unique(), error);
     }
   }
 
-  /// Tells the kernel something for which it may wait for others in its turn: for pages that are
-  /// being read. Virtual threads fetch them, so this must not occupy one of the few threads that
-  /// carry those.
-  ///
   /// @return an error for the program, or 0
-  private int told(RequestHeader header, Wire out, byte[] notice) {
+  private int dropped(RequestHeader header, Reply.Drop drop) {
     try {
-      CompletableFuture.runAsync(
-              () -> write(out, notice),
-              task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
-          .join();
+      drop.pages().drop(from -> memory.drop(drop.node(), from));
       return 0;
     } catch (RuntimeException | Error e) {
       return broken(header, e);
-    }
-  }
-
-  private static void write(Wire out, byte[] notice) {
-    try (Arena arena = Arena.ofConfined()) {
-      out.write(arena.allocateFrom(Layouts.BYTE, notice));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.skerry.fuse.protocol;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -11,10 +13,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 public final class KernelMemory {
   private static final int NOTICE_BYTES = 40;
   private static final int INVALIDATE_INODE = 2;
-
-  /// No content: who reads opens the file first, which compares versions. The kernel would wait for
-  /// pages that are being read or written, by requests that may wait for this.
-  private static final long ATTRIBUTES_ONLY = -1;
 
   private final Wire wire;
   private final ReentrantReadWriteLock sending = new ReentrantReadWriteLock();
@@ -60,16 +58,36 @@ public final class KernelMemory {
   }
 
   /// Makes the kernel ask for the attributes of a node again, those included that it is just being
-  /// told.
+  /// told. No pages: it would wait for those that are being read or written, by requests that may
+  /// wait for this.
   ///
   /// @return false if the kernel does not know the node, or not yet
   public boolean forgetAttributes(long node) throws IOException {
+    return invalidate(node, OldPages.ATTRIBUTES_ONLY);
+  }
+
+  /// Makes the kernel drop pages. It waits for those that are being read or written, so this takes
+  /// a thread of its own: others answer those requests, and virtual ones fetch their bytes.
+  void drop(long node, long from) {
+    CompletableFuture.runAsync(
+            () -> {
+              try {
+                var _ = invalidate(node, from);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
+        .join();
+  }
+
+  private boolean invalidate(long node, long from) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment notice = arena.allocate(NOTICE_BYTES);
       notice.set(Layouts.INT, 0, NOTICE_BYTES);
       notice.set(Layouts.INT, 4, INVALIDATE_INODE);
       notice.set(Layouts.LONG, 16, node);
-      notice.set(Layouts.LONG, 24, ATTRIBUTES_ONLY);
+      notice.set(Layouts.LONG, 24, from);
       return wire.shared().write(notice);
     }
   }

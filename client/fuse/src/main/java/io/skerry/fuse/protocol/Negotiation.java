@@ -7,7 +7,7 @@ import java.util.Optional;
 ///
 /// @param minor version of the protocol that the kernel speaks
 /// @param flags that it offers
-record Negotiation(int major, int minor, int readAheadBytes, int flags) {
+record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   static final int MAJOR = 7;
 
   /// Linux 5.4; older ones have no requests of a mebibyte.
@@ -38,6 +38,12 @@ record Negotiation(int major, int minor, int readAheadBytes, int flags) {
   /// The same, and the kernel (5.11) need not ask for a file's capabilities before every write.
   private static final int CLEARS_PRIVILEGES = 1 << 28;
 
+  /// Of the upper half, which Linux 5.17 has brought.
+  private static final int MORE_FLAGS = 1 << 30;
+
+  /// Linux 6.6.
+  private static final long MAPS_DIRECT_HANDLES = 1L << 36;
+
   private static final int BACKGROUND_MAX = 64;
   private static final int CONGESTION = 48;
   private static final int PAGE_BYTES = 4096;
@@ -53,16 +59,25 @@ record Negotiation(int major, int minor, int readAheadBytes, int flags) {
     if (major > MAJOR) {
       return Optional.empty();
     }
-    return Optional.of(new Negotiation(major, minor, in.int32(), in.int32()));
+    int readAhead = in.int32();
+    long flags = Integer.toUnsignedLong(in.int32());
+    if ((flags & MORE_FLAGS) != 0) {
+      flags |= (long) in.int32() << Integer.SIZE;
+    }
+    return Optional.of(new Negotiation(major, minor, readAhead, flags));
   }
 
   boolean supported() {
     return major == MAJOR && minor >= MINOR_MIN;
   }
 
+  boolean mapsDirectHandles() {
+    return (flags & MAPS_DIRECT_HANDLES) != 0;
+  }
+
   /// @param namesMayBeKept whether entries of listings are of use after the listing
   void answer(Reply reply, boolean namesMayBeKept) {
-    int wanted =
+    long wanted =
         ASYNC_READ
             | POSIX_LOCKS
             | FLOCK_LOCKS
@@ -72,16 +87,18 @@ record Negotiation(int major, int minor, int readAheadBytes, int flags) {
             | PARALLEL_DIRECTORY_CALLS
             | CLEARS_SET_ID
             | CLEARS_PRIVILEGES
-            | MAX_PAGES;
+            | MAX_PAGES
+            | MORE_FLAGS
+            | MAPS_DIRECT_HANDLES;
     if (namesMayBeKept) {
       wanted |= READDIRPLUS | READDIRPLUS_AUTO;
     }
     reply.int32(MAJOR).int32(Math.min(minor, MINOR));
-    reply.int32(readAheadBytes).int32(flags & wanted);
+    reply.int32(readAheadBytes).int32((int) (flags & wanted));
     reply.int16(BACKGROUND_MAX).int16(CONGESTION);
-    // Nanoseconds; pages of a request; no mappings, no further flags.
+    // Nanoseconds; pages of a request; no alignment of mappings.
     reply.int32(DATA_BYTES_MAX).int32(1).int16(DATA_BYTES_MAX / PAGE_BYTES).int16(0);
-    reply.zeros(32);
+    reply.int32((int) ((flags & wanted) >>> Integer.SIZE)).zeros(28);
   }
 
   /// Makes the kernel ask again, in our words.

@@ -73,8 +73,15 @@ public sealed interface Operation {
   /// @param append whether it belongs to the end of the file
   /// @param sync whether it must be durable when the program is told that it is written
   /// @param uncached whether the program has asked to pass by the kernel's cache
+  /// @param mapped whether the kernel writes back pages that were changed through a mapping
   record Write(
-      long handle, long offset, boolean append, boolean sync, boolean uncached, MemorySegment data)
+      long handle,
+      long offset,
+      boolean append,
+      boolean sync,
+      boolean uncached,
+      boolean mapped,
+      MemorySegment data)
       implements OnHandle {}
 
   /// A descriptor of the file is closed.

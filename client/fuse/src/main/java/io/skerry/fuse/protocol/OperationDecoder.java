@@ -203,10 +203,11 @@ final class OperationDecoder {
       throw new FuseFailure(Errno.EINVAL);
     }
     // What the kernel writes back of mapped pages has its place, whoever has the file open.
-    boolean append = (flags & OpenFlags.APPEND) != 0 && (how & WRITTEN_BACK) == 0;
+    boolean mapped = (how & WRITTEN_BACK) != 0;
+    boolean append = (flags & OpenFlags.APPEND) != 0 && !mapped;
     boolean sync = (flags & OpenFlags.SYNC) != 0;
     boolean uncached = (flags & OpenFlags.UNCACHED) != 0;
-    return new Operation.Write(handle, offset, append, sync, uncached, in.bytes(size));
+    return new Operation.Write(handle, offset, append, sync, uncached, mapped, in.bytes(size));
   }
 
   private static Operation flush(Input in) throws FuseFailure {

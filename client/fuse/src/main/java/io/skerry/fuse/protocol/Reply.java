@@ -11,8 +11,6 @@ import java.util.Optional;
 public final class Reply {
   private static final int HEADER = 16;
   private static final long KEPT_NANOS_MAX = 999_999_999;
-  private static final int NOTICE_BYTES = HEADER + 24;
-  private static final int INVALIDATE_CONTENT = 2;
   private static final int BLOCK_BYTES = 512;
 
   /// What programs are told to read and write at once.
@@ -26,7 +24,7 @@ public final class Reply {
   private final Duration staleness;
   private final Signals signals;
   private long end = HEADER;
-  private long invalidated;
+  private Optional<Drop> drop = Optional.empty();
   private long outdated;
   private long moment;
 
@@ -59,7 +57,7 @@ public final class Reply {
   /// @param now what {@link KernelMemory#moment} says before the answer is looked for
   void clear(long now) {
     end = HEADER;
-    invalidated = 0;
+    drop = Optional.empty();
     outdated = 0;
     moment = now;
     keepsAttributes = false;
@@ -98,9 +96,15 @@ public final class Reply {
     return (int) Math.min(left, KEPT_NANOS_MAX);
   }
 
-  /// What the kernel has of the content of a node is old; it is told before it gets the answer.
-  public void invalidate(long node) {
-    invalidated = node;
+  /// The kernel drops these before it gets the answer, which must be short.
+  public void dropFirst(long node, OldPages pages) {
+    drop = Optional.of(new Drop(node, pages));
+  }
+
+  record Drop(long node, OldPages pages) {}
+
+  Optional<Drop> drop() {
+    return drop;
   }
 
   /// The same for the attributes alone, for which the kernel waits for nothing.
@@ -113,19 +117,12 @@ public final class Reply {
     return outdated;
   }
 
-  /// What the kernel is to be told first, if anything. Uses the place of the answer, which must not
-  /// be finished before it is sent.
-  Optional<MemorySegment> notice() {
-    if (invalidated == 0) {
-      return Optional.empty();
+  /// What was written so far, for an answer that is sent later and so lets the kernel keep nothing.
+  byte[] forLater() {
+    if (keeps()) {
+      keepNothing();
     }
-    out.set(Layouts.INT, 0, NOTICE_BYTES);
-    out.set(Layouts.INT, 4, INVALIDATE_CONTENT);
-    out.set(Layouts.LONG, 8, 0);
-    out.set(Layouts.LONG, HEADER, invalidated);
-    out.set(Layouts.LONG, HEADER + 8, 0); // from the beginning
-    out.set(Layouts.LONG, HEADER + 16, 0); // to the end
-    return Optional.of(out.asSlice(0, NOTICE_BYTES));
+    return out.asSlice(HEADER, end - HEADER).toArray(Layouts.BYTE);
   }
 
   /// Ends the answer and shows its bytes.

@@ -2,6 +2,11 @@ package io.skerry.fuse.protocol;
 
 /// What answers requests. Called by many threads at once.
 public interface RequestHandler {
+  /// Before the first request.
+  ///
+  /// @param mapsDirectHandles whether programs can map what is opened as {@link OpenFlags#DIRECT}
+  default void begin(boolean mapsDirectHandles) {}
+
   /// Does what is asked and writes the answer, if the operation has one.
   ///
   /// @throws FuseFailure the answer is this error; what was written is dropped

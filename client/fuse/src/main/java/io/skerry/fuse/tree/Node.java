@@ -4,7 +4,9 @@ import io.skerry.fuse.protocol.NodeAttributes;
 import io.skerry.proto.types.FileType;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /// A file, directory or link that the kernel knows by a number. Belongs to a {@link NodeTable},
 /// which alone changes it.
@@ -19,13 +21,16 @@ public final class Node {
   /// Until when the kernel was last allowed to answer with its attributes; of System.nanoTime.
   private volatile long keptUntilNanos = System.nanoTime();
 
+  private long allowed;
+  private long takenBack;
+
   volatile Optional<Known> known = Optional.empty();
 
   /// Of a directory, once it was needed: every name in it begins so.
   volatile Optional<String> byNumber = Optional.empty();
 
-  /// Of the content of which the kernel has nothing older or newer; 0: it may have.
-  private volatile long pagesVersion;
+  /// Most nodes are never opened.
+  private @Nullable KernelPages pages;
 
   private volatile Optional<NodeAttributes> told = Optional.empty();
 
@@ -68,8 +73,19 @@ public final class Node {
   }
 
   /// The kernel may answer with its attributes until then.
-  public void keptUntil(long nanos) {
+  public synchronized void keptUntil(long nanos) {
     keptUntilNanos = nanos;
+    allowed++;
+  }
+
+  /// How often it was allowed that; empty if all of it has been taken back.
+  public synchronized OptionalLong allowed() {
+    return allowed == takenBack ? OptionalLong.empty() : OptionalLong.of(allowed);
+  }
+
+  /// What it was {@link #allowed} so often holds no more.
+  public synchronized void takenBack(long times) {
+    takenBack = Math.max(takenBack, times);
   }
 
   /// The kernel is told these. They are kept of what programs can have open though the service
@@ -85,13 +101,12 @@ public final class Node {
     return told;
   }
 
-  /// Which version of the content the kernel's pages are of; 0: not of one.
-  public long pagesVersion() {
-    return pagesVersion;
-  }
-
-  public void pagesAre(long version) {
-    pagesVersion = version;
+  /// What the kernel keeps of its content.
+  public synchronized KernelPages pages() {
+    if (pages == null) {
+      pages = new KernelPages();
+    }
+    return pages;
   }
 
   /// Handles through which it may be mapped for writing. The kernel does not tell of mappings, and
