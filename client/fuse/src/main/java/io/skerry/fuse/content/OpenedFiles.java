@@ -37,9 +37,8 @@ public final class OpenedFiles {
   ///
   /// @param files as the caller may use them
   /// @throws SkerryException if it cannot be opened so; then no handle was taken
-  public OpenedFile open(FileSystem files, Node node, boolean read, boolean write)
+  public OpenedFile open(FileSystem files, Node node, String path, boolean read, boolean write)
       throws SkerryException, FuseFailure {
-    String path = path(files, node);
     OpenedFile file = hold(node);
     try {
       if (write) {
@@ -55,8 +54,9 @@ public final class OpenedFiles {
     }
   }
 
-  /// By its name, so that the way there counts; without any only what is open is opened again.
-  private String path(FileSystem files, Node node) throws FuseFailure {
+  /// To open it: by its name, so that the way there counts; without any only what is open is opened
+  /// again.
+  public String path(FileSystem files, Node node) throws FuseFailure {
     try {
       return nodes.path(node);
     } catch (FuseFailure e) {

@@ -37,6 +37,7 @@ final class ContentOperations {
 
   private final OpenedFiles opened;
   private final Lookahead ahead;
+  private final SecondTries tries;
   private final LockOperations locks = new LockOperations();
   private final ClosingHandles closing = new ClosingHandles(RELEASE_PATIENCE);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
@@ -48,9 +49,10 @@ final class ContentOperations {
   private final AtomicLong lastHandle = new AtomicLong();
   private volatile boolean mapsDirectHandles;
 
-  ContentOperations(OpenedFiles opened, Lookahead ahead) {
+  ContentOperations(OpenedFiles opened, Lookahead ahead, SecondTries tries) {
     this.opened = opened;
     this.ahead = ahead;
+    this.tries = tries;
   }
 
   void begin(boolean mapsDirect) {
@@ -125,7 +127,9 @@ final class ContentOperations {
     if (!writes) {
       ahead.opens(surface.files(), node);
     }
-    OpenedFile file = opened.open(surface.files(), node, reads, writes);
+    String path =
+        tries.holds(thread, node) ? surface.path(node) : opened.path(surface.files(), node);
+    OpenedFile file = opened.open(surface.files(), node, path, reads, writes);
     Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
     answer(handle, thread, reply);
     if (handle.mappers() > 0 && file.hasHoles()) {

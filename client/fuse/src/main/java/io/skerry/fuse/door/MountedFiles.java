@@ -2,6 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.KeptStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
@@ -17,6 +18,7 @@ import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -29,6 +31,7 @@ public final class MountedFiles implements RequestHandler {
   private final Face own;
   private final FailureLog failures;
   private final ContentOperations contents;
+  private final SecondTries tries;
   private final OwnChanges changes = new OwnChanges();
   private final DirectoryOperations directories;
 
@@ -44,7 +47,8 @@ public final class MountedFiles implements RequestHandler {
     directories = new DirectoryOperations(changes, ahead);
     accounts = new Accounts(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
-    contents = new ContentOperations(opened, ahead);
+    tries = new SecondTries(nodes, opened);
+    contents = new ContentOperations(opened, ahead, tries);
     own = face(skerry.files(), /* moment= */ -1);
   }
 
@@ -92,11 +96,29 @@ public final class MountedFiles implements RequestHandler {
       throws SkerryException, FuseFailure {
     try {
       onNode(face, node, operation, thread, reply);
+      tries.reached(thread, node);
     } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY) {
+      boolean gone = e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY;
+      if (gone || e.errorCode() == ErrorCode.STALE) {
+        tries.expect(thread);
         throw new FuseFailure(Errno.ESTALE);
       }
       throw e;
+    } catch (FuseFailure e) {
+      if (e.errno() == Errno.ESTALE) {
+        tries.expect(thread);
+      }
+      throw e;
+    }
+  }
+
+  private void lookUp(Face face, Node parent, Operation.Lookup lookup, int thread, Reply reply)
+      throws SkerryException, FuseFailure {
+    Optional<KeptStatus> held = tries.hold(thread, face.surface().files(), parent, lookup.name());
+    if (held.isPresent()) {
+      face.surface().entry(parent, lookup.name(), held.get(), reply);
+    } else {
+      face.names().lookUp(parent, lookup, reply);
     }
   }
 
@@ -104,7 +126,7 @@ public final class MountedFiles implements RequestHandler {
       throws SkerryException, FuseFailure {
     Surface surface = face.surface();
     switch (operation) {
-      case Operation.Lookup lookup -> face.names().lookUp(node, lookup, reply);
+      case Operation.Lookup lookup -> lookUp(face, node, lookup, thread, reply);
       case Operation.ReadLink _ -> face.names().readLink(node, reply);
       case Operation.MakeDirectory make -> face.names().makeDirectory(node, make, reply);
       case Operation.MakeSymbolicLink make -> face.names().makeSymbolicLink(node, make, reply);
