@@ -1,7 +1,7 @@
 package io.skerry.fuse.tree;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The page in which a file ended when it was read. The kernel has filled it up with zeros, and
@@ -16,7 +16,7 @@ final class LastPage {
   private long oldEnd = NONE;
   private long outdated;
 
-  private final Set<CompletableFuture<?>> reads = new HashSet<>();
+  private final List<CompletableFuture<?>> reads = new ArrayList<>();
 
   /// The kernel gets the file up to its end when this read is over.
   void read(long size, CompletableFuture<?> over) {

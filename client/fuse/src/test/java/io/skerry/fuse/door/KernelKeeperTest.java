@@ -89,14 +89,17 @@ final class KernelKeeperTest {
   }
 
   @Test
-  void theKernelIsToldOfWhatItKnows() throws Exception {
+  void theKernelIsToldOnceOfWhatItMayKeep() throws Exception {
     Node file = file("f", 12);
     Node gone = file("g", 13);
+    Node other = file("h", 15);
+    List.of(file, gone).forEach(node -> node.keptUntil(System.nanoTime()));
     nodes.forget(gone.id(), 1);
-    keeper.forget("demo", List.of(12L, 13L, 14L));
+    keeper.forget("demo", List.of(12L, 13L, 14L, 15L));
     assertEquals(List.of(file.id()), kernel.told);
+    other.keptUntil(System.nanoTime());
     keeper.forget("demo", List.of());
-    assertEquals(3, kernel.told.size(), "the root and the file");
+    assertEquals(List.of(file.id(), other.id()), kernel.told);
   }
 
   @Test
@@ -116,8 +119,5 @@ final class KernelKeeperTest {
     file.keptUntil(began + Duration.ofMillis(50).toNanos());
     keeper.forget("demo", List.of(12L));
     assertTrue(System.nanoTime() - began >= Duration.ofMillis(50).toNanos());
-    int told = kernel.told.size();
-    keeper.forget("demo", List.of(12L));
-    assertEquals(told + 1, kernel.told.size());
   }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,8 @@ final class FuseServerTest {
 
   private final Kernel kernel = new Kernel();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final FuseServer server =
-      new FuseServer(kernel, Duration.ZERO, FuseServerTest::handle, log::add);
+  private final CompletableFuture<Long> pagesFrom = new CompletableFuture<>();
+  private final FuseServer server = new FuseServer(kernel, Duration.ZERO, this::handle, log::add);
 
   /// What the server reads from and writes to.
   private static final class Kernel implements Wire {
@@ -71,19 +72,20 @@ final class FuseServerTest {
     }
   }
 
-  private static void handle(RequestHeader header, Operation operation, Reply reply)
-      throws FuseFailure {
+  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
     switch (operation) {
       case Operation.ReadLink _ -> reply.bytes(new byte[header.node() == ENDLESS ? 4_096 : 1]);
       case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("no room");
       case Operation.Access _ -> throw new IllegalStateException("a bug");
+      case Operation.GetAttributes _ ->
+          reply.int64(7).dropFirst(header.node(), told -> told.accept(pagesFrom.join()));
       case Operation.Forget _ -> reply.int64(header.node());
       default -> throw new FuseFailure(Errno.ENOENT);
     }
   }
 
   private static Bytes init(int major, int minor) {
-    return new Bytes().int32(major).int32(minor).int32(131_072).int32(-1);
+    return new Bytes().int32(major).int32(minor).int32(131_072).int32(-1).int32(-1);
   }
 
   private MemorySegment asked(MemorySegment request) throws InterruptedException {
@@ -102,6 +104,33 @@ final class FuseServerTest {
     assertEquals(80, agreed.byteSize());
     assertEquals(7, agreed.get(Layouts.INT, 16));
     assertEquals(1 << 20, agreed.get(Layouts.INT, 36));
+    assertEquals(1 << 4, agreed.get(Layouts.INT, 48), "of the upper flags, mappings");
+  }
+
+  @Test
+  void answersThatWaitForADropTakeNoThreadAndFollowIt() throws Exception {
+    start();
+    for (int unique = 2; unique <= 4; unique++) { // more than there are threads
+      kernel.requests.add(
+          new Bytes().int64(0).int64(0).request(Opcode.GETATTR.number(), unique, 9));
+    }
+    MemorySegment answer = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
+    assertEquals(42, answer.get(Layouts.LONG, 8));
+    pagesFrom.complete(100L);
+    int notices = 0;
+    for (int answers = 0; answers < 3; ) {
+      MemorySegment next = kernel.answers.take();
+      if (next.get(Layouts.LONG, 8) == 0) {
+        assertEquals(9, next.get(Layouts.LONG, 16));
+        assertEquals(100, next.get(Layouts.LONG, 24));
+        notices++;
+      } else {
+        assertEquals(7, next.get(Layouts.LONG, 16));
+        answers++;
+        assertTrue(answers <= notices);
+      }
+    }
+    kernel.end(2);
   }
 
   @Test

@@ -1,0 +1,97 @@
+package io.skerry.testkit.mount;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// P2 for programs that use one file together through two mounts (ADR 0139), as far as a test can
+/// set the order of their steps. The races are in `deploy/checks/joint-writers`.
+class P2JointWritersTest extends MountScene {
+  private static void write(FileChannel channel, String text) throws IOException {
+    channel.write(ByteBuffer.wrap(text.getBytes(UTF_8)));
+  }
+
+  @Test
+  void whatOthersHaveAppendedIsSeenThoughOwnAppendsWait() throws Exception {
+    Path one = Files.writeString(folder("one").resolve("log"), "a");
+    try (FileChannel own = FileChannel.open(one, APPEND)) {
+      write(own, "c");
+      Files.writeString(folder("other").resolve("log"), "bb", APPEND);
+      assertEquals(4, Files.size(one));
+      assertEquals("abbc", Files.readString(one));
+    }
+  }
+
+  @Test
+  void whoFollowsALogReadsEachByteWhereItStays() throws Exception {
+    Path one = Files.writeString(folder("one").resolve("log"), "a");
+    try (FileChannel follower = FileChannel.open(one, READ);
+        FileChannel own = FileChannel.open(one, APPEND)) {
+      assertEquals("a", new String(read(follower, 0, 10), UTF_8));
+      write(own, "b");
+      assertEquals("b", new String(read(follower, 1, 10), UTF_8));
+      Files.writeString(folder("other").resolve("log"), "c", APPEND);
+      assertEquals(3, follower.size());
+      assertEquals("c", new String(read(follower, 2, 10), UTF_8));
+    }
+    assertEquals("abc", new String(stored("log"), UTF_8));
+  }
+
+  @Test
+  void whoIsAloneWithAFileReadsItsNewEndAtOnce() throws Exception {
+    Path other = Files.writeString(folder("other").resolve("log"), "a");
+    try (FileChannel follower = FileChannel.open(folder("one").resolve("log"), READ)) {
+      assertEquals("a", new String(read(follower, 0, 10), UTF_8));
+      Files.writeString(other, "b", APPEND);
+      assertEquals(1, follower.read(ByteBuffer.allocate(10), 1));
+    }
+  }
+
+  @Test
+  void anOpenBesideAWriterOfTheSameMountDropsNoPages() throws Exception {
+    Path folder = folder("one");
+    byte[] content = bytes(8_192);
+    Path file = Files.write(folder.resolve("table"), content);
+    try (FileChannel writer = FileChannel.open(file, READ, WRITE)) {
+      assertArrayEquals(content, read(writer, 0, content.length));
+      write(writer, "x");
+      content[0] = 'x';
+      long reads = MountRequests.count(folder, "READ");
+      assertArrayEquals(content, Files.readAllBytes(file));
+      assertEquals(reads, MountRequests.count(folder, "READ"));
+    }
+  }
+
+  /// `O_PATH` makes two calls of the lookup and the use.
+  @Test
+  void theSecondTryReachesItsFileThoughThatIsReplacedToo() throws Exception {
+    String script =
+        """
+        def replace(text):
+          with open('%1$s/next', 'w') as file: file.write(text)
+          os.rename('%1$s/next', '%1$s/latest')
+        def used_after(text):
+          found = os.open('latest', os.O_PATH)
+          replace(text)
+          try: return open(f'/proc/self/fd/{found}').read()
+          except OSError as e: return errno.errorcode[e.errno]
+        replace('first')
+        print(used_after('second'), used_after('third'))
+        """
+            .formatted(folder("other"));
+    // It is held for a moment only, which a busy machine may miss.
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> assertEquals("ESTALE second", python(folder("one"), script)));
+  }
+}
