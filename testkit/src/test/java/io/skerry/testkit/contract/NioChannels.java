@@ -168,6 +168,28 @@ abstract class NioChannels {
   }
 
   @Test
+  void aReaderSeesWhatWasWrittenUnderTheLockBeforeHis() throws Exception {
+    Path file = file("settings", 300_000);
+    try (FileChannel reader = FileChannel.open(file, StandardOpenOption.READ);
+        FileChannel writer = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      for (byte round = 1; round <= 3; round++) {
+        long size = reader.size();
+        try (FileLock _ = writer.lock()) {
+          writer.truncate(0).write(ByteBuffer.wrap(new byte[] {round}), round);
+        }
+        assertEquals(size, reader.size(), "without a lock it keeps its version");
+        try (FileLock _ = reader.lock(0, Long.MAX_VALUE, true)) {
+          ByteBuffer read = ByteBuffer.allocate(10);
+          assertEquals(round + 1, reader.position(0).read(read));
+          assertEquals(1, reader.read(read, round));
+          assertEquals(round, read.get(round));
+          assertEquals(round, read.get(round + 1));
+        }
+      }
+    }
+  }
+
+  @Test
   void locksOverlapNeitherHereNorElsewhere() throws Exception {
     Path file = file("locked", 10);
     try (FileChannel one = FileChannel.open(file, StandardOpenOption.WRITE);

@@ -2,7 +2,6 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
-import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LockSpec;
 import io.skerry.proto.types.ErrorCode;
@@ -11,8 +10,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What a channel works on: a version that is read, or an editor.
-sealed interface Content {
+/// What a channel works on: a file that is read, or an editor.
+sealed interface Content permits Content.Directory, Content.Edited, ReadContent {
   int read(long position, byte[] bytes, int offset, int length) throws IOException;
 
   /// The content from a position on, fetched ahead.
@@ -41,7 +40,7 @@ sealed interface Content {
   /// Whether this is that file.
   boolean is(FileStatus file);
 
-  private static String withoutHandle(String byNumber) {
+  static String withoutHandle(String byNumber) {
     int colon = byNumber.indexOf(':');
     return colon < 0 ? byNumber : byNumber.substring(0, colon);
   }
@@ -102,63 +101,6 @@ sealed interface Content {
     @Override
     public String lockKey() {
       return path.toString();
-    }
-  }
-
-  /// One version of a file.
-  record Version(FileReader reader) implements Content {
-    @Override
-    public int read(long position, byte[] bytes, int offset, int length) throws IOException {
-      return reader.read(position, bytes, offset, length);
-    }
-
-    @Override
-    public InputStream stream(long position) {
-      return reader.stream(position);
-    }
-
-    @Override
-    public long size() {
-      return reader.size();
-    }
-
-    @Override
-    public void write(long position, byte[] bytes, int offset, int length) {
-      throw new IllegalStateException("open for reading only");
-    }
-
-    @Override
-    public void truncate(long size) {
-      throw new IllegalStateException("open for reading only");
-    }
-
-    @Override
-    public void sync() {}
-
-    @Override
-    public void close() {
-      reader.close();
-    }
-
-    @Override
-    public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
-      return reader.tryLock(wanted);
-    }
-
-    @Override
-    public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
-        throws IOException, InterruptedException {
-      return reader.lock(wanted, timeout);
-    }
-
-    @Override
-    public boolean is(FileStatus file) {
-      return file.inode() == reader.status().inode();
-    }
-
-    @Override
-    public String lockKey() {
-      return withoutHandle(reader.byNumber());
     }
   }
 

@@ -44,7 +44,7 @@ final class Opener {
   private static Content toRead(FileSystem files, SkerryPath path, String located)
       throws IOException {
     try {
-      return new Content.Version(files.open(located));
+      return new ReadContent(files, files.open(located));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.IS_A_DIRECTORY) {
         throw e;

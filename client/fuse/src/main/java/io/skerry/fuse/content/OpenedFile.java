@@ -8,6 +8,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.fuse.content.DirtyBytes.Stretch;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.OldPages.Range;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.tree.KernelPages;
 import io.skerry.fuse.tree.Node;
@@ -17,9 +18,9 @@ import java.lang.foreign.ValueLayout;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /// One file that is open in the mount, whoever has it open: all see at once what one writes. What
 /// is written waits here, is handed on to the library when it is much, and committed by {@link
@@ -183,12 +184,11 @@ public final class OpenedFile {
 
   /// Reads all that is there of a stretch as long as the target.
   ///
-  /// @param thread for which the kernel asks
-  public int read(long position, MemorySegment target, int thread)
+  /// @param sized is told the size of the content that is read, before anything can change that
+  public int read(long position, MemorySegment target, LongConsumer sized)
       throws SkerryException, FuseFailure {
-    CompletableFuture<Boolean> over = new CompletableFuture<>();
     try {
-      return readOnce(position, target, thread, over);
+      return readOnce(position, target, sized);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
@@ -197,13 +197,11 @@ public final class OpenedFile {
       synchronized (this) {
         forgetVersion();
       }
-      return readOnce(position, target, thread, over);
-    } finally {
-      over.complete(true);
+      return readOnce(position, target, sized);
     }
   }
 
-  private int readOnce(long position, MemorySegment target, int thread, CompletableFuture<?> over)
+  private int readOnce(long position, MemorySegment target, LongConsumer sized)
       throws SkerryException, FuseFailure {
     long to = position + target.byteSize();
     Optional<ReadAhead> source;
@@ -217,7 +215,7 @@ public final class OpenedFile {
       newer = uncommitted.over(position, to);
       long size = uncommitted.readable(committedSize);
       wanted = (int) (Math.clamp(size, position, to) - position);
-      pages.read(position, to, size, thread, over);
+      sized.accept(size);
     }
     int got = source.isEmpty() ? 0 : source.get().read(position, target.asSlice(0, wanted));
     target.asSlice(got, wanted - got).fill((byte) 0);
@@ -250,7 +248,7 @@ public final class OpenedFile {
       pages.outdate(); // the kernel does not know where they go
       calmNanos = System.nanoTime() + CONTENDED_NANOS;
     } else if (!write.mapped()) {
-      pages.written(write.offset(), write.offset() + content.length, thread);
+      pages.written(new Range(write.offset(), write.offset() + content.length), thread);
     }
     if (hold.setsIds()) {
       // Whoever looks sees at once that the file is no such program any more.

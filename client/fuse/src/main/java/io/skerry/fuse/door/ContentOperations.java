@@ -12,12 +12,15 @@ import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.content.ReadRight;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.OldPages.Range;
 import io.skerry.fuse.protocol.OpenFlags;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
+import io.skerry.fuse.tree.KernelPages;
 import io.skerry.fuse.tree.Node;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
 /// Open files. Closing commits and tells how that went; so does fsync.
 final class ContentOperations {
@@ -207,10 +211,22 @@ final class ContentOperations {
 
   void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseFailure {
     Handle handle = handle(read.handle());
+    MemorySegment target = reply.unfilled(Math.min(read.size(), READ_BYTES_MAX));
+    if (read.direct()) {
+      reply.filled(read(handle, read.offset(), target, _ -> {}));
+      return;
+    }
+    Range range = new Range(read.offset(), read.offset() + target.byteSize());
+    try (KernelPages.Fill fill = handle.file().node().pages().fill(range, thread)) {
+      reply.filled(read(handle, read.offset(), target, fill::answered));
+    }
+  }
+
+  private int read(Handle handle, long position, MemorySegment target, LongConsumer sized)
+      throws SkerryException, FuseFailure {
     handle.requireReads();
     locks.require(handle.file());
-    int wanted = Math.min(read.size(), READ_BYTES_MAX);
-    reply.filled(handle.file().read(read.offset(), reply.unfilled(wanted), thread));
+    return handle.file().read(position, target, sized);
   }
 
   void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseFailure {

@@ -227,7 +227,7 @@ public final class FuseServer {
   /// @return an error for the program, or 0
   private int dropped(RequestHeader header, Reply.Drop drop) {
     try {
-      drop.pages().drop(from -> memory.drop(drop.node(), from));
+      memory.drop(drop.node(), drop.pages());
       return 0;
     } catch (RuntimeException | Error e) {
       return broken(header, e);
@@ -289,6 +289,11 @@ public final class FuseServer {
   /// Ends the connections; whoever waits for an answer is told that there is none.
   public void close() {
     later.interruptAll();
+    try {
+      memory.endDrops();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     wires.forEach(Wire::close);
   }
 }

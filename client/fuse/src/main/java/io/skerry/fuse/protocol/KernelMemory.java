@@ -1,10 +1,12 @@
 package io.skerry.fuse.protocol;
 
+import io.skerry.fuse.protocol.OldPages.Range;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
@@ -14,9 +16,14 @@ public final class KernelMemory {
   private static final int NOTICE_BYTES = 40;
   private static final int INVALIDATE_INODE = 2;
 
+  /// More than a read takes to fail, as a rule.
+  private static final long DROP_SECONDS = 60;
+
   private final Wire wire;
   private final ReentrantReadWriteLock sending = new ReentrantReadWriteLock();
   private final AtomicLong takenBack = new AtomicLong();
+  private final ReentrantReadWriteLock dropping = new ReentrantReadWriteLock();
+  private volatile boolean ended;
 
   KernelMemory(Wire wire) {
     this.wire = wire;
@@ -63,31 +70,48 @@ public final class KernelMemory {
   ///
   /// @return false if the kernel does not know the node, or not yet
   public boolean forgetAttributes(long node) throws IOException {
-    return invalidate(node, OldPages.ATTRIBUTES_ONLY);
+    return invalidate(node, Range.NONE);
   }
 
   /// Makes the kernel drop pages. It waits for those that are being read or written, so this takes
   /// a thread of its own: others answer those requests, and virtual ones fetch their bytes.
-  void drop(long node, long from) {
+  void drop(long node, OldPages old) {
     CompletableFuture.runAsync(
-            () -> {
-              try {
-                var _ = invalidate(node, from);
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            },
+            () -> old.drop(pages -> drop(node, pages)),
             task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
         .join();
   }
 
-  private boolean invalidate(long node, long from) throws IOException {
+  private void drop(long node, Range pages) {
+    dropping.readLock().lock();
+    try {
+      if (ended) {
+        throw new IOException("the mount ends");
+      }
+      var _ = invalidate(node, pages);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      dropping.readLock().unlock();
+    }
+  }
+
+  /// While requests are still answered: a process cannot end with a drop that waits for one.
+  void endDrops() throws InterruptedException {
+    ended = true;
+    if (dropping.writeLock().tryLock(DROP_SECONDS, TimeUnit.SECONDS)) {
+      dropping.writeLock().unlock();
+    }
+  }
+
+  private boolean invalidate(long node, Range pages) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment notice = arena.allocate(NOTICE_BYTES);
       notice.set(Layouts.INT, 0, NOTICE_BYTES);
       notice.set(Layouts.INT, 4, INVALIDATE_INODE);
       notice.set(Layouts.LONG, 16, node);
-      notice.set(Layouts.LONG, 24, from);
+      notice.set(Layouts.LONG, 24, pages.isEmpty() ? -1 : pages.from());
+      notice.set(Layouts.LONG, 32, pages.isEmpty() ? 0 : pages.to() - pages.from());
       return wire.shared().write(notice);
     }
   }

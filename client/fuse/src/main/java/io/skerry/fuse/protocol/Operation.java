@@ -67,7 +67,8 @@ public sealed interface Operation {
 
   record Create(String name, int flags, int mode, int umask) implements OnNode {}
 
-  record Read(long handle, long offset, int size) implements OnHandle {}
+  /// @param direct whether the bytes go to the program and into no page
+  record Read(long handle, long offset, int size, boolean direct) implements OnHandle {}
 
   /// @param data lies in the request
   /// @param append whether it belongs to the end of the file

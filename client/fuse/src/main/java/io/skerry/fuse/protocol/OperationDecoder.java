@@ -33,6 +33,9 @@ final class OperationDecoder {
   /// More than fit into the largest request.
   private static final int FORGOTTEN_MAX = 1 << 17;
 
+  /// Of locks, which the kernel names when it reads past its pages.
+  private static final int READ_HAS_OWNER = 2;
+
   private OperationDecoder() {}
 
   /// @return empty for what is not supported
@@ -187,7 +190,7 @@ final class OperationDecoder {
       throw new FuseFailure(Errno.EINVAL);
     }
     return opcode == Opcode.READ
-        ? new Operation.Read(handle, offset, size)
+        ? new Operation.Read(handle, offset, size, (in.int32() & READ_HAS_OWNER) != 0)
         : new Operation.ReadDirectory(handle, offset, size, opcode == Opcode.READDIRPLUS);
   }
 

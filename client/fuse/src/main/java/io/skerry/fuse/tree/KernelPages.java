@@ -1,11 +1,13 @@
 package io.skerry.fuse.tree;
 
 import io.skerry.fuse.protocol.OldPages;
+import io.skerry.fuse.protocol.OldPages.Range;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Whether what the kernel keeps of a file's content is what reads are answered with (ADR 0139).
@@ -15,36 +17,66 @@ public final class KernelPages {
   /// What the kernel calls threads that have no number here, and what is said of several.
   private static final int SOME_THREAD = 0;
 
+  /// A program that reads a large file always has reads under way.
+  private static final int WAITS_MAX = 4;
+
   /// Of drops by notice. One that is not needed any more must not follow the answer to a lock.
   private final ReentrantLock turn = new ReentrantLock();
 
-  private final LastPage last = new LastPage();
-
-  private int endThread;
+  private final List<Fill> fills = new ArrayList<>();
 
   /// Of the content that reads are answered from, below what is written here; 0: of none yet.
   private long version;
 
-  /// Whether the kernel has got any since they were outdated last.
-  private boolean filled;
-
-  /// Whether the size that the kernel has, or is just being told, may be of a former version.
+  /// Whether the size that the kernel is just being told may be of a former version.
   private boolean sizeOld;
+
+  /// Whether the kernel has got pages since they were outdated last.
+  private boolean filled;
 
   // How often they were outdated, up to which of these times they were dropped, drops under way.
   private long outdated;
   private long dropped;
   private int dropping;
 
-  /// Whether the kernel may have dropped the pages of the write that comes next.
-  private boolean droppedSinceWrite;
+  // The zeros with which the kernel has filled up pages behind the end, since the last change and
+  // before it. It shows them as content when it hears of a larger size.
+  private Range zeros = Range.NONE;
+  private Range oldZeros = Range.NONE;
+  private int endThread;
 
-  // What was read since then, and by which thread.
-  private long readFrom = Long.MAX_VALUE;
-  private long readTo;
+  // Whether the kernel may have dropped the pages of the write that comes next, what was read
+  // since, and by which thread.
+  private boolean droppedSinceWrite;
+  private Range readSinceDrop = Range.NONE;
   private int reader;
 
   KernelPages() {}
+
+  /// A read into pages, which the kernel has locked until it is closed.
+  public final class Fill implements AutoCloseable {
+    private final Range range;
+    private final int thread;
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+
+    private Fill(Range range, int thread) {
+      this.range = range;
+      this.thread = thread;
+    }
+
+    /// It is answered from the content as it is now, which has this size.
+    public void answered(long size) {
+      filled(range, size, thread);
+    }
+
+    @Override
+    public void close() {
+      synchronized (KernelPages.this) {
+        fills.remove(this);
+      }
+      over.complete(true);
+    }
+  }
 
   private static boolean same(int thread, int other) {
     return thread == other && thread != SOME_THREAD;
@@ -73,41 +105,49 @@ public final class KernelPages {
 
   /// The content has changed in a way that the kernel has not seen.
   public synchronized void outdate() {
-    last.outdate();
     if (filled) {
       filled = false;
       outdated++;
+      oldZeros = oldZeros.and(zeros);
+      zeros = Range.NONE;
     }
   }
 
-  /// The kernel gets these bytes for a thread, as far as a file of this size has them.
-  ///
-  /// @param over completes when it has, or has been refused
-  public synchronized void read(
-      long from, long to, long size, int thread, CompletableFuture<?> over) {
+  /// The kernel asks for these pages for a thread.
+  public synchronized Fill fill(Range range, int thread) {
+    Fill fill = new Fill(range, thread);
+    fills.add(fill);
+    return fill;
+  }
+
+  private synchronized void filled(Range range, long size, int thread) {
     filled = true;
-    if (size < to) {
-      last.read(size, over);
+    if (range.covers(oldZeros)) {
+      oldZeros = Range.NONE; // the kernel asks only for what it does not have
+    }
+    if (range.covers(zeros)) {
+      zeros = Range.NONE;
+    }
+    if (size < range.to()) {
+      zeros = zeros.and(new Range(Math.max(size, range.from()), range.to()));
       endThread = thread;
     }
     if (droppedSinceWrite) {
-      reader = readTo == 0 || reader == thread ? thread : SOME_THREAD;
-      readFrom = Math.min(readFrom, from);
-      readTo = Math.max(readTo, to);
+      reader = readSinceDrop.isEmpty() || reader == thread ? thread : SOME_THREAD;
+      readSinceDrop = readSinceDrop.and(range);
     }
   }
 
   /// A thread has written these bytes. The kernel puts them into its pages first and tells of them
   /// afterwards, one write at a time. If it has dropped the pages in between, and another thread
   /// has read them again, it has them without this write.
-  public synchronized void written(long from, long to, int thread) {
+  public synchronized void written(Range range, int thread) {
     filled = true;
-    if (from < readTo && readFrom < to && !same(reader, thread)) {
+    if (range.overlaps(readSinceDrop) && !same(reader, thread)) {
       outdate();
     }
     droppedSinceWrite = dropping > 0;
-    readFrom = Long.MAX_VALUE;
-    readTo = 0;
+    readSinceDrop = Range.NONE;
   }
 
   /// For the answer to an open: whether the kernel is to drop them all before that returns.
@@ -118,12 +158,12 @@ public final class KernelPages {
       return Optional.empty();
     }
     endThread = thread;
-    return Optional.of(begin(0));
+    return Optional.of(begin(Range.ALL));
   }
 
   /// Whether the kernel would show zeros if it heard of a larger size.
   public synchronized boolean endIsOld() {
-    return last.old();
+    return !oldZeros.isEmpty();
   }
 
   /// Whether it was this thread that read the end last, or has had it dropped by an open since.
@@ -131,60 +171,71 @@ public final class KernelPages {
     return same(endThread, thread);
   }
 
-  /// Drops the last page if that is old; an {@link OldPages}.
-  public void dropEnd(LongConsumer kernel) {
-    inTurn(kernel, () -> last.old() ? OptionalLong.of(last.oldEnd()) : OptionalLong.empty());
+  /// Drops the page of a former end; an {@link OldPages}.
+  public void dropEnd(Consumer<Range> kernel) {
+    inTurn(kernel, () -> endIsOld() ? Optional.of(oldZeros) : Optional.empty());
   }
 
   /// Drops whatever is old; an {@link OldPages}. With nothing old it must drop nothing: the kernel
   /// would not take the size that another holder of a lock is being told.
-  public void dropAll(LongConsumer kernel) {
-    inTurn(kernel, this::takeOld);
+  public void dropAll(Consumer<Range> kernel) {
+    inTurn(kernel, this::anyOld);
   }
 
-  private OptionalLong takeOld() {
-    boolean size = sizeOld;
-    sizeOld = false;
-    if (dropped < outdated || last.old()) {
-      return OptionalLong.of(dropped < outdated ? 0 : last.oldEnd());
+  private Optional<Range> anyOld() {
+    if (dropped < outdated) {
+      return Optional.of(Range.ALL);
     }
-    return size ? OptionalLong.of(OldPages.ATTRIBUTES_ONLY) : OptionalLong.empty();
+    return sizeOld ? Optional.of(Range.NONE) : Optional.empty();
   }
 
-  private void inTurn(LongConsumer kernel, Supplier<OptionalLong> old) {
+  private void inTurn(Consumer<Range> kernel, Supplier<Optional<Range>> old) {
     turn.lock();
     try {
-      OptionalLong from;
+      awaitFills(old);
+      Optional<Range> range;
       Runnable done;
-      CompletableFuture<?> reads;
       synchronized (this) {
-        from = old.get();
-        if (from.isEmpty()) {
+        range = old.get();
+        if (range.isEmpty()) {
           return;
         }
-        done = begin(from.getAsLong());
-        reads = last.reads();
+        sizeOld = false;
+        done = begin(range.get());
       }
-      // The kernel would wait for them too, but so that not even SIGKILL ends this process.
-      var _ = reads.join();
-      kernel.accept(from.getAsLong());
+      kernel.accept(range.get());
       done.run();
     } finally {
       turn.unlock();
     }
   }
 
-  private Runnable begin(long from) {
-    long covers = from == 0 ? outdated : 0;
-    long moment = last.moment();
-    dropping++;
-    droppedSinceWrite = true;
-    return () -> ended(covers, moment);
+  /// The kernel would wait for them too, but so that not even SIGKILL ends this process.
+  private void awaitFills(Supplier<Optional<Range>> old) {
+    for (int round = 0; round < WAITS_MAX; round++) {
+      fillsOf(old).forEach(fill -> fill.over.join());
+    }
   }
 
-  private synchronized void ended(long covers, long moment) {
+  private synchronized List<Fill> fillsOf(Supplier<Optional<Range>> old) {
+    Range range = old.get().orElse(Range.NONE);
+    return fills.stream().filter(fill -> fill.range.overlaps(range)).toList();
+  }
+
+  private Runnable begin(Range range) {
+    long moment = outdated;
+    dropping++;
+    droppedSinceWrite = true;
+    return () -> ended(range, moment);
+  }
+
+  private synchronized void ended(Range range, long moment) {
     dropping--;
-    dropped = Math.max(dropped, covers);
-    last.dropped(moment);
+    if (range.equals(Range.ALL)) {
+      dropped = Math.max(dropped, moment);
+    }
+    if (moment == outdated && range.covers(oldZeros)) {
+      oldZeros = Range.NONE;
+    }
   }
 }

@@ -25,7 +25,7 @@ final class FuseServerTest {
 
   private final Kernel kernel = new Kernel();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<Long> pagesFrom = new CompletableFuture<>();
+  private final CompletableFuture<OldPages.Range> old = new CompletableFuture<>();
   private final FuseServer server = new FuseServer(kernel, Duration.ZERO, this::handle, log::add);
 
   /// What the server reads from and writes to.
@@ -78,7 +78,7 @@ final class FuseServerTest {
       case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("no room");
       case Operation.Access _ -> throw new IllegalStateException("a bug");
       case Operation.GetAttributes _ ->
-          reply.int64(7).dropFirst(header.node(), told -> told.accept(pagesFrom.join()));
+          reply.int64(7).dropFirst(header.node(), told -> told.accept(old.join()));
       case Operation.Forget _ -> reply.int64(header.node());
       default -> throw new FuseFailure(Errno.ENOENT);
     }
@@ -116,13 +116,14 @@ final class FuseServerTest {
     }
     MemorySegment answer = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
     assertEquals(42, answer.get(Layouts.LONG, 8));
-    pagesFrom.complete(100L);
+    old.complete(new OldPages.Range(100, 4_096));
     int notices = 0;
     for (int answers = 0; answers < 3; ) {
       MemorySegment next = kernel.answers.take();
       if (next.get(Layouts.LONG, 8) == 0) {
         assertEquals(9, next.get(Layouts.LONG, 16));
         assertEquals(100, next.get(Layouts.LONG, 24));
+        assertEquals(3_996, next.get(Layouts.LONG, 32));
         notices++;
       } else {
         assertEquals(7, next.get(Layouts.LONG, 16));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.fuse.protocol.OldPages;
+import io.skerry.fuse.protocol.OldPages.Range;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,16 +29,21 @@ final class KernelPagesTest {
   }
 
   private void read(int page, int thread) {
-    long from = (long) page * PAGE;
-    pages.read(from, from + PAGE, SIZE, thread, CompletableFuture.completedFuture(true));
+    try (KernelPages.Fill fill = pages.fill(page(page), thread)) {
+      fill.answered(SIZE);
+    }
+  }
+
+  private static Range page(long index) {
+    return new Range(index * PAGE, (index + 1) * PAGE);
   }
 
   private boolean kept() {
     return pages.dropAtOpen(ONE).isEmpty();
   }
 
-  private static List<Long> drops(OldPages old) {
-    List<Long> told = new ArrayList<>();
+  private static List<Range> drops(OldPages old) {
+    List<Range> told = new ArrayList<>();
     old.drop(told::add);
     return told;
   }
@@ -52,7 +57,7 @@ final class KernelPagesTest {
   @Test
   void ownWritesAndCommitsLeaveThePagesGood() {
     read(0, OTHER);
-    pages.written(0, 10, ONE);
+    pages.written(new Range(0, 10), ONE);
     assertTrue(kept());
     pages.committed(6);
     pages.show(6);
@@ -72,7 +77,7 @@ final class KernelPagesTest {
     pages.show(6);
     Runnable first = pages.dropAtOpen(ONE).orElseThrow();
     assertFalse(kept());
-    assertEquals(List.of(0L), drops(pages::dropAll));
+    assertEquals(List.of(Range.ALL), drops(pages::dropAll));
     assertTrue(kept());
     first.run();
     assertTrue(kept());
@@ -96,14 +101,14 @@ final class KernelPagesTest {
     pages.show(6);
     pages.dropAtOpen(OTHER).orElseThrow().run();
     read(0, OTHER);
-    pages.written(0, 10, ONE);
+    pages.written(new Range(0, 10), ONE);
     pages.dropAtOpen(ONE).orElseThrow().run();
 
     read(0, ONE);
-    pages.written(0, 10, ONE);
+    pages.written(new Range(0, 10), ONE);
     assertTrue(kept(), "he has read it himself");
     read(0, OTHER);
-    pages.written(0, 10, ONE);
+    pages.written(new Range(0, 10), ONE);
     assertTrue(kept(), "nothing was dropped since the write before");
   }
 
@@ -117,33 +122,43 @@ final class KernelPagesTest {
     pages.outdate();
     assertTrue(pages.endIsOf(ONE));
     assertFalse(pages.endIsOf(OTHER));
-    assertEquals(List.of((long) SIZE), drops(pages::dropEnd));
+    assertEquals(List.of(new Range(SIZE, 2 * PAGE)), drops(pages::dropEnd));
     assertEquals(List.of(), drops(pages::dropEnd));
     assertFalse(kept(), "the first page is still there");
+  }
+
+  @Test
+  void anEndThatTheKernelAsksForAgainHasBeenDropped() {
+    read(1, ONE);
+    pages.show(6);
+    read(0, ONE);
+    assertTrue(pages.endIsOld());
+    read(1, OTHER);
+    assertFalse(pages.endIsOld());
   }
 
   @Test
   void aLockAfterAChangeMakesVoidOldSizesOnce() {
     assertEquals(List.of(), drops(pages::dropAll));
     pages.show(6);
-    assertEquals(List.of(OldPages.ATTRIBUTES_ONLY), drops(pages::dropAll));
+    assertEquals(List.of(Range.NONE), drops(pages::dropAll));
     assertEquals(List.of(), drops(pages::dropAll));
   }
 
   @Test
-  void dropsWaitForAReadOfTheEndAndThoseThatAreNeedlessByThenAreLeftOut() throws Exception {
-    CompletableFuture<Boolean> over = new CompletableFuture<>();
-    pages.read(PAGE, 2 * PAGE, SIZE, ONE, over);
+  void dropsWaitForReadsAndThoseThatAreNeedlessByThenAreLeftOut() throws Exception {
+    read(1, ONE);
+    KernelPages.Fill fill = pages.fill(page(1), ONE);
     pages.show(6);
-    List<Long> told = new CopyOnWriteArrayList<>();
+    List<Range> told = new CopyOnWriteArrayList<>();
     Thread lock = Thread.ofPlatform().start(() -> pages.dropAll(told::add));
     awaitWaiting(lock);
     Thread look = Thread.ofPlatform().start(() -> pages.dropEnd(told::add));
     awaitWaiting(look);
     assertEquals(List.of(), told);
-    over.complete(true);
+    fill.close();
     lock.join();
     look.join();
-    assertEquals(List.of(0L), told);
+    assertEquals(List.of(Range.ALL), told);
   }
 }
