@@ -1,6 +1,5 @@
 package io.skerry.fuse.tree;
 
-import io.skerry.fuse.protocol.OldPages;
 import io.skerry.fuse.protocol.OldPages.Range;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,13 +170,13 @@ public final class KernelPages {
     return same(endThread, thread);
   }
 
-  /// Drops the page of a former end; an {@link OldPages}.
+  /// Drops the page of a former end.
   public void dropEnd(Consumer<Range> kernel) {
     inTurn(kernel, () -> endIsOld() ? Optional.of(oldZeros) : Optional.empty());
   }
 
-  /// Drops whatever is old; an {@link OldPages}. With nothing old it must drop nothing: the kernel
-  /// would not take the size that another holder of a lock is being told.
+  /// Drops whatever is old. With nothing old it must drop nothing: the kernel would not take the
+  /// size that another holder of a lock is being told.
   public void dropAll(Consumer<Range> kernel) {
     inTurn(kernel, this::anyOld);
   }
