@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -50,6 +51,23 @@ class P2JointWritersTest extends MountScene {
       assertEquals("c", new String(read(follower, 2, 10), UTF_8));
     }
     assertEquals("abc", new String(stored("log"), UTF_8));
+  }
+
+  @Test
+  void aReaderDoesNotLoseAppendsForWhichThereIsNoRoomYet() throws Exception {
+    try (Skerry admin = cluster.orElseThrow().connect("admin")) {
+      admin.files().quotas().set(remote, 1_000, 0);
+    }
+    Files.write(folder("one").resolve("ballast"), bytes(1_000));
+    String script =
+        """
+        with open('log', 'ab', buffering=0) as log:
+          log.write(b'kept')
+          print(call('read', os.open('log', os.O_RDONLY), ctypes.create_string_buffer(4), 4))
+          os.truncate('ballast', 0)
+        """;
+    assertEquals("EIO", python(folder("one"), script));
+    assertEquals("kept", new String(stored("log"), UTF_8));
   }
 
   @Test

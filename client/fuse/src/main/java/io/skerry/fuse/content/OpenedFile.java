@@ -209,7 +209,10 @@ public final class OpenedFile {
     int wanted;
     synchronized (this) {
       if (uncommitted.hide(to, committedSize)) {
-        commit();
+        writeBack(); // an outage or a full quota is no reason for a reader to lose them
+      }
+      if (uncommitted.hide(to, committedSize)) {
+        throw new FuseFailure(Errno.EIO);
       }
       source = version().map(ReadAhead::forOneRead);
       newer = uncommitted.over(position, to);

@@ -44,10 +44,6 @@ final class ReadAhead {
     this.early = early;
   }
 
-  FileReader reader() {
-    return reader;
-  }
-
   /// Where the next hole begins, or the next data, from a place within the file on.
   ///
   /// @throws FuseFailure ENXIO if no data follows

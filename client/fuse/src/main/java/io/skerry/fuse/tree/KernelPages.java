@@ -22,7 +22,7 @@ public final class KernelPages {
   /// Of drops by notice. One that is not needed any more must not follow the answer to a lock.
   private final ReentrantLock turn = new ReentrantLock();
 
-  private final List<Fill> fills = new ArrayList<>();
+  private final List<Fill> fills = new ArrayList<>(0); // one for each file ever opened
 
   /// Of the content that reads are answered from, below what is written here; 0: of none yet.
   private long version;
