@@ -100,6 +100,27 @@ class P2JointWritersTest extends MountScene {
     }
   }
 
+  /// Extents far from the beginning take a second call, before which a commit may come.
+  @Test
+  void aFileOfManyPiecesIsReadWhileOthersCommit() throws Exception {
+    String script =
+        """
+        from concurrent.futures import ThreadPoolExecutor
+        table = os.open('table', os.O_CREAT | os.O_RDWR | os.O_DIRECT)
+        for page in range(300): os.pwrite(table, b'x' * 4096, 8192 * page)
+        os.fsync(table)
+        far = os.open('%s/table', os.O_RDONLY | os.O_DIRECT)
+        def use(page):
+          if page & 1: return os.pread(far, 1, 8192 * page)
+          os.pwrite(table, b'x', 8192 * page)
+          os.fsync(table)
+          return b'x'
+        with ThreadPoolExecutor(8) as pool: print(set(pool.map(use, range(180, 300))))
+        """
+            .formatted(folder("other"));
+    assertEquals("{b'x'}", python(folder("one"), script));
+  }
+
   /// `O_PATH` makes two calls of the lookup and the use.
   @Test
   void theSecondTryReachesItsFileThoughThatIsReplacedToo() throws Exception {

@@ -54,8 +54,11 @@ public final class ContentEditor {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
       }
-      sync(); // that version cannot be had any more; with a commit that was put off comes the next
-      return readOnce(position, bytes, offset, length);
+      // That version cannot be had any more; with a commit that was put off comes the next.
+      synchronized (this) { // and none of another thread takes that away, too
+        sync();
+        return readOnce(position, bytes, offset, length);
+      }
     }
   }
 

@@ -28,6 +28,7 @@ import java.util.function.LongConsumer;
 /// of writing sticks until the file is opened for writing again.
 public final class OpenedFile {
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int READS_MAX = 64;
 
   private final OpenedFiles all;
   private final Node node;
@@ -187,17 +188,21 @@ public final class OpenedFile {
   /// @param sized is told the size of the content that is read, before anything can change that
   public int read(long position, MemorySegment target, LongConsumer sized)
       throws SkerryException, FuseFailure {
-    try {
-      return readOnce(position, target, sized);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
-        throw e;
+    for (int tries = 1; ; tries++) {
+      try {
+        if (tries == 1) {
+          return readOnce(position, target, sized);
+        }
+        // That version can no longer be had: on with the present one, which stays for our part.
+        synchronized (this) {
+          forgetVersion();
+          return readOnce(position, target, sized);
+        }
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || tries == READS_MAX) {
+          throw e;
+        }
       }
-      // The version that was open can no longer be had: a handle goes on with the present one.
-      synchronized (this) {
-        forgetVersion();
-      }
-      return readOnce(position, target, sized);
     }
   }
 
