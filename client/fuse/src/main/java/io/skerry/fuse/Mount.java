@@ -89,6 +89,7 @@ public final class Mount implements AutoCloseable {
       throw e;
     }
     point.widenReadAhead();
+    point.watch(log);
     Mount mount = new Mount(skerry, point, files, server, log);
     mount.writeBack.start(options.commit());
     return mount;

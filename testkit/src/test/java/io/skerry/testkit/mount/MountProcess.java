@@ -103,6 +103,10 @@ public final class MountProcess implements AutoCloseable {
     return folder;
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   /// What it has said, or the end of it.
   public String log() {
     try {
@@ -128,11 +132,15 @@ public final class MountProcess implements AutoCloseable {
 
   /// Unmounts by `skerry unmount` and waits for the process.
   public void unmount() {
-    CliRun.Result result = commands.run(List.of("unmount", folder.toString()));
+    askToUnmount("--");
+    awaitExit();
+  }
+
+  void askToUnmount(String option) {
+    CliRun.Result result = commands.run(List.of("unmount", option, folder.toString()));
     if (result.exitCode() != 0) {
       throw new IllegalStateException(result.err());
     }
-    awaitExit();
   }
 
   private void awaitExit() {

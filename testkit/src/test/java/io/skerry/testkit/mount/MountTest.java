@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,14 +24,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /// What a mount does beside the contract: several handles and mounts of one file, files without a
-/// name, mapped files, its beginning and its end.
+/// name, mapped files, its beginning.
 @Order(1)
 class MountTest extends MountScene {
   private static final StandardOpenOption APPEND = StandardOpenOption.APPEND;
@@ -278,56 +276,5 @@ class MountTest extends MountScene {
     remote = remote + "/file";
     IllegalStateException file = assertThrows(IllegalStateException.class, () -> mount("other"));
     assertTrue(file.toString().contains("Not a directory"), file.toString());
-  }
-
-  @Test
-  void aMountInUseStaysAndOneThatIsUnmountedLeavesNothing() throws Exception {
-    MountProcess mount = mount("one");
-    Path file = mount.folder().resolve("file");
-    try (FileChannel open = FileChannel.open(file, CREATE, WRITE)) {
-      open.write(ByteBuffer.wrap(bytes(10)));
-      IllegalStateException busy = assertThrows(IllegalStateException.class, mount::unmount);
-      assertTrue(busy.toString().contains("busy"), busy.toString());
-    }
-    mount.unmount();
-    assertFalse(Files.exists(file));
-    assertArrayEquals(bytes(10), stored("file"));
-    assertTrue(mount.log().contains("unmounted: "), mount.log());
-  }
-
-  @Test
-  void aMountThatIsStoppedWritesWhatOpenFilesHave() throws Exception {
-    MountProcess mount = mount("one");
-    try (FileChannel open = FileChannel.open(mount.folder().resolve("file"), CREATE, WRITE)) {
-      open.write(ByteBuffer.wrap(bytes(70_000)));
-      mount.stop();
-      assertArrayEquals(bytes(70_000), stored("file"));
-      assertThrows(IOException.class, () -> open.write(ByteBuffer.wrap(bytes(1))));
-    } catch (FileSystemException e) {
-      // Closing tells that the mount is gone.
-    } catch (IOException e) {
-      assertTrue(String.valueOf(e.getMessage()).contains("not connected"), e.toString());
-    }
-  }
-
-  @Test
-  void aKilledMountLeavesNobodyHangingAndIsMountedAgain() throws Exception {
-    MountProcess mount = mount("one");
-    Files.write(mount.folder().resolve("kept"), bytes(1_000));
-    Process writer =
-        new ProcessBuilder("dd", "if=/dev/zero", "of=" + mount.folder().resolve("big"), "bs=64k")
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> Files.size(mount.folder().resolve("big")) > 1 << 20);
-    mount.kill();
-    assertTrue(writer.waitFor(20, TimeUnit.SECONDS), "the writer hangs");
-    assertTrue(writer.exitValue() != 0);
-    assertThrows(IOException.class, () -> Files.size(mount.folder().resolve("kept")));
-    Path again = mount("one").folder();
-    assertArrayEquals(bytes(1_000), Files.readAllBytes(again.resolve("kept")));
-    Files.write(again.resolve("new"), bytes(10));
   }
 }

@@ -35,7 +35,7 @@ final class BackgroundMount {
 
   /// Returns when the folder shows the cluster's files.
   void start(String path, List<String> options) throws IOException {
-    if (!Files.isDirectory(folder) && !new MountPoint(folder).mounted()) {
+    if (!new MountPoint(folder).mounted() && !Files.isDirectory(folder)) {
       throw Failure.of(folder + ": Not a directory");
     }
     Path parent = log.getParent();

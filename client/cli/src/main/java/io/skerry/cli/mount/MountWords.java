@@ -4,6 +4,7 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.fuse.MountOptions;
 import io.skerry.fuse.linux.MountFlag;
+import io.skerry.fuse.linux.MountPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,18 +88,17 @@ final class MountWords {
     return Long.parseLong(value) << 20;
   }
 
-  /// The folder without links on the way to it, as the table of mounts has it. The folder itself is
-  /// not looked at: what is mounted there may be dead.
+  /// The folder without links on the way to it, as the table of mounts has it.
   static Path folder(Shell shell, String typed) throws IOException {
     Path absolute = shell.local(typed);
     Path parent = absolute.getParent();
     if (parent == null || absolute.getFileName() == null) {
       throw Failure.usage(typed + ": cannot be mounted over");
     }
-    if (Files.isSymbolicLink(absolute)) {
-      return absolute.toRealPath();
-    }
-    return parent.toRealPath().resolve(absolute.getFileName());
+    Path folder = parent.toRealPath().resolve(absolute.getFileName());
+    // A mount is not looked at: it may never answer.
+    boolean link = !new MountPoint(folder).mounted() && Files.isSymbolicLink(folder);
+    return link ? folder.toRealPath() : folder;
   }
 
   /// Where the process in the background logs.

@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry unmount ~/demo",
       "  skerry unmount -l ~/demo     even while files are open",
+      "  skerry unmount -f ~/demo     even if it hangs",
       "  skerry umount ~/demo         the same command"
     })
 public final class UnmountCommand implements Callable<Integer> {
@@ -26,6 +27,13 @@ public final class UnmountCommand implements Callable<Integer> {
       names = {"-l", "--lazy"},
       description = "Take it away now; files that are open go on until they are closed.")
   private boolean lazily;
+
+  @Option(
+      names = {"-f", "--force"},
+      description =
+          "Take it away though its process does not answer. Programs that use it get errors, and"
+              + " what they have not closed or synced may be lost.")
+  private boolean force;
 
   @Parameters(paramLabel = "DIR", arity = "1..*", description = "Folders.")
   private List<String> folders = List.of();
@@ -41,7 +49,11 @@ public final class UnmountCommand implements Callable<Integer> {
     int exitCode = ExitCode.DONE;
     for (String folder : folders) {
       try {
-        new MountPoint(MountWords.folder(shell, folder)).unmount(lazily);
+        MountPoint point = new MountPoint(MountWords.folder(shell, folder));
+        if (force) {
+          point.abort();
+        }
+        point.unmount(lazily || force);
       } catch (IOException e) {
         shell.terminal().error(String.valueOf(e.getMessage()));
         exitCode = ExitCode.FAILED;

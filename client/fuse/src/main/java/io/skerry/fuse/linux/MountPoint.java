@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// A folder over which a file system is mounted: by system calls for root, by `fusermount3` for
@@ -27,6 +29,7 @@ public record MountPoint(Path folder) {
   private static final String TYPE = "fuse.skerry";
   private static final Path TABLE = Path.of("/proc/self/mountinfo");
   private static final long COMMAND_SECONDS = 20;
+  private static final long ANSWER_SECONDS = 5;
 
   /// More gains nothing, and a fault in a mapped file reads as much.
   private static final int READ_AHEAD_KIB = 512;
@@ -119,10 +122,10 @@ public record MountPoint(Path folder) {
     return device().isPresent();
   }
 
-  /// Its number, as MAJOR:MINOR.
+  /// Its number, as MAJOR:MINOR; of the latest if there are several.
   private Optional<String> device() throws IOException {
     String wanted = escaped(folder.toString());
-    for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1)) {
+    for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1).reversed()) {
       String[] words = line.split(" ");
       // Fields up to the mount point are fixed; a dash stands before the type.
       int dash = List.of(words).indexOf("-");
@@ -162,11 +165,46 @@ public record MountPoint(Path folder) {
     return text.toString();
   }
 
+  /// Sees to it that nobody waits for this mount when this process is killed.
+  ///
+  /// @param log is told if that cannot be done
+  public void watch(Consumer<String> log) {
+    Watchdog.start(this, log);
+  }
+
+  /// Cuts the mount off from its process: all who use it get errors, and what was written and not
+  /// committed may be lost. It stays mounted.
+  public void abort() throws IOException {
+    try (AbortSwitch connection = abortSwitch()) {
+      connection.abort();
+    }
+  }
+
+  AbortSwitch abortSwitch() throws IOException {
+    String device = device().orElseThrow(() -> new IOException(folder + ": is not mounted"));
+    return AbortSwitch.of(device.substring(device.indexOf(':') + 1));
+  }
+
   /// Whether what is mounted here has lost its process.
+  ///
+  /// @throws IOException if it does not answer
   public boolean abandoned() throws IOException {
     if (!mounted()) {
       return false;
     }
+    return CompletableFuture.supplyAsync(
+            () -> Optional.of(disconnected()), task -> Thread.ofPlatform().daemon().start(task))
+        .completeOnTimeout(Optional.empty(), ANSWER_SECONDS, TimeUnit.SECONDS)
+        .join()
+        .orElseThrow(
+            () ->
+                new IOException(
+                    folder
+                        + ": is mounted already and does not answer; `skerry unmount --force`"
+                        + " takes it away"));
+  }
+
+  private boolean disconnected() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = Native.state(arena);
       MemorySegment path = arena.allocateFrom(folder.toString());
