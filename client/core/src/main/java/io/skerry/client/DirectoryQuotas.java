@@ -18,7 +18,7 @@ public final class DirectoryQuotas {
 
   /// The nearest directory with a quota that counts this file or directory, if there is one.
   public Optional<DirectoryQuotaStatus> find(String path) throws SkerryException {
-    return calls.find(FileSystem.settable(path));
+    return calls.find(CheckedPaths.settable(path));
   }
 
   /// Limits what a directory may hold; for administrators. What is there stays, even if it is more.
@@ -29,6 +29,6 @@ public final class DirectoryQuotas {
   /// @param bytes content of all files; 0: no limit
   /// @param inodes files, directories and other things; 0: no limit
   public void set(String directory, long bytes, long inodes) throws SkerryException {
-    calls.set(FileSystem.changeable(directory), bytes, inodes);
+    calls.set(CheckedPaths.changeable(directory), bytes, inodes);
   }
 }

@@ -52,7 +52,9 @@ public final class FileEditor implements Closeable {
     return content.read(position, bytes, offset, length);
   }
 
-  /// The content as it is now from a position on, in order, fetched ahead. A later write ends it.
+  /// The content as it is now from a position on, in order, fetched ahead. A later write ends it;
+  /// after a commit of somebody else it may fail with VERSION_CONFLICT, which {@link #read} does
+  /// not.
   public InputStream stream(long from) throws SkerryException {
     requirePosition(from);
     return content.stream(from);
@@ -81,6 +83,12 @@ public final class FileEditor implements Closeable {
   public void truncate(long size) throws SkerryException {
     requirePosition(size);
     content.truncate(size);
+  }
+
+  /// The same only if the file is longer, with what others have committed until now.
+  public void cut(long size) throws SkerryException {
+    requirePosition(size);
+    content.cut(size);
   }
 
   /// Makes everything written so far durable and visible, like fsync.

@@ -1,10 +1,13 @@
 package io.skerry.client;
 
+import static io.skerry.client.CheckedPaths.changeable;
+import static io.skerry.client.CheckedPaths.settable;
+
 import io.skerry.client.data.ContentEditor;
-import io.skerry.client.data.ContentReader;
 import io.skerry.client.data.ContentWriter;
 import io.skerry.client.data.DataContext;
 import io.skerry.client.data.FileBatch;
+import io.skerry.client.data.ReaderOpening;
 import io.skerry.client.metadata.AdminCalls;
 import io.skerry.client.metadata.AttributeCalls;
 import io.skerry.client.metadata.CloneCalls;
@@ -198,13 +201,20 @@ public final class FileSystem {
     if (file.isTop()) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path);
     }
-    return new FileReader(ContentReader.open(data, file), locks);
+    return new FileReader(new ReaderOpening(data).open(file), locks);
   }
 
   /// Opens the file as it is now; it stays usable from this moment on even if its last name goes,
   /// which others do in the first seconds after {@link #open} before the service knows of it.
   public FileReader openHeld(String path) throws SkerryException {
-    return new FileReader(ContentReader.openHeld(data, settable(path)), locks);
+    return openHeld(path, 0, 0);
+  }
+
+  /// The same for who reads these bytes first: a commit that follows at once does not take them
+  /// away, if they lie in at most 1,024 pieces that are not tiny.
+  public FileReader openHeld(String path, long position, int length) throws SkerryException {
+    return new FileReader(
+        new ReaderOpening(data).openHeld(settable(path), position, length), locks);
   }
 
   /// Gives a file or directory another name, within its namespace.
@@ -378,23 +388,5 @@ public final class FileSystem {
   /// What directories may hold.
   public DirectoryQuotas quotas() {
     return new DirectoryQuotas(new QuotaCalls(calls));
-  }
-
-  static RemotePath changeable(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
-    if (parsed.isNamespaceRoot()) {
-      throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, path, path + ": is the root of a namespace");
-    }
-    return parsed;
-  }
-
-  static RemotePath settable(String path) throws SkerryException {
-    RemotePath parsed = RemotePath.parse(path);
-    if (parsed.isTop()) {
-      throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, path, path + ": a path begins with /namespace");
-    }
-    return parsed;
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.data.ContentReader;
 import io.skerry.client.data.DataContext;
+import io.skerry.client.data.ReaderOpening;
 import io.skerry.client.metadata.KeptCalls;
 import io.skerry.client.metadata.RemotePath;
 import java.util.Optional;
@@ -36,22 +37,23 @@ public final class KeptFiles {
   /// Whether asking ahead pays: the leader of the path's namespace is 5 to 280 ms away. Known after
   /// about a second of use.
   public boolean far(String path) throws SkerryException {
-    return calls.far(FileSystem.settable(path));
+    return calls.far(CheckedPaths.settable(path));
   }
 
   /// What has this name, if that is in memory and nobody can have changed it.
   public Optional<Remembered> stat(String path) throws SkerryException {
-    return calls.stat(FileSystem.settable(path));
+    return calls.stat(CheckedPaths.settable(path));
   }
 
   /// Opens a file that will probably be wanted.
   public Optional<OpenedAhead> openAhead(String path) throws SkerryException {
-    RemotePath file = FileSystem.settable(path);
+    RemotePath file = CheckedPaths.settable(path);
     Optional<KeptCalls.Opened> opened = calls.open(file);
     if (opened.isEmpty()) {
       return Optional.empty();
     }
-    ContentReader reader = ContentReader.opened(data, file, opened.get().reply(), /* held= */ true);
+    ContentReader reader =
+        new ReaderOpening(data).opened(file, opened.get().reply(), /* held= */ true);
     return Optional.of(
         new OpenedAhead(
             new FileReader(reader, locks), opened.get().current(), opened.get().forget()));

@@ -6,6 +6,9 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Makes directories and those that lead to them; what is there is left as it is.
 final class NewDirectories {
+  /// Others may remove what was just made, or found.
+  private static final int ATTEMPTS = 8;
+
   private final NamespaceCalls names;
   private final int mode;
   private final int umask;
@@ -17,6 +20,19 @@ final class NewDirectories {
   }
 
   void make(RemotePath wanted) throws SkerryException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        makeOnce(wanted);
+        return;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void makeOnce(RemotePath wanted) throws SkerryException {
     if (wanted.isTop()) {
       return;
     }
@@ -30,14 +46,14 @@ final class NewDirectories {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
       }
-      make(wanted.parent());
+      makeOnce(wanted.parent());
       makeLast(wanted);
     }
   }
 
   private void makeLast(RemotePath path) throws SkerryException {
     try {
-      requireDirectory(names.makeDirectory(path, mode, umask));
+      FileStatus unused = names.makeDirectory(path, mode, umask);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;

@@ -24,7 +24,7 @@ public final class Trash {
   /// once; a failure to fetch a further one is an {@link UncheckedIOException} around a {@link
   /// SkerryException}.
   public Iterable<TrashedFile> list(String path) throws SkerryException {
-    RemotePath below = FileSystem.settable(path);
+    RemotePath below = CheckedPaths.settable(path);
     Page first = calls.page(below, 0);
     return () -> new Things(below, first);
   }
@@ -36,7 +36,7 @@ public final class Trash {
 
   /// The same under another name in its namespace.
   public FileStatus restore(TrashedFile file, String target) throws SkerryException {
-    return calls.restore(file, Optional.of(FileSystem.changeable(target)));
+    return calls.restore(file, Optional.of(CheckedPaths.changeable(target)));
   }
 
   /// Removes things of one namespace for good. What is gone already, or is not the caller's to

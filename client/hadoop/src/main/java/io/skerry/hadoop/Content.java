@@ -41,18 +41,21 @@ final class Content {
     CreateOptions fresh =
         CreateOptions.defaults().withMode(how.mode() & ~how.umask()).failingIfRemoved();
     CreateOptions options = how.overwrite() ? fresh.overwriting() : fresh;
-    try {
-      return made(path, options);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents()) {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return made(path, options);
+      } catch (SkerryException e) {
+        // Parents that were just made may have been removed by another job's cleaning up.
+        if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents() || attempt == TRIES) {
+          throw Failures.ofMaking(e);
+        }
+      }
+      try {
+        files.makeDirectories(parent(path), DIRECTORY_MODE, how.umask());
+      } catch (SkerryException e) {
         throw Failures.ofMaking(e);
       }
     }
-    return Failures.making(
-        () -> {
-          files.makeDirectories(parent(path), DIRECTORY_MODE, how.umask());
-          return made(path, options);
-        });
   }
 
   /// A file that is there stays, unless more may read it than shall read the new content: then it

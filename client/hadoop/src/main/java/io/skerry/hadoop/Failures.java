@@ -73,10 +73,15 @@ final class Failures {
           case UNAVAILABLE, OUTCOME_UNKNOWN ->
               Thread.currentThread().isInterrupted()
                   ? new InterruptedIOException(line)
-                  : new PathIOException(failure.path(), line);
+                  : other(failure);
           case NOT_SUPPORTED -> throw new UnsupportedOperationException(line, failure);
-          default -> new PathIOException(failure.path(), line);
+          default -> other(failure);
         });
+  }
+
+  /// Hadoop adds the cause's message to its own.
+  private static IOException other(SkerryException failure) {
+    return new PathIOException(failure.path(), failure.errorCode().name());
   }
 
   /// The same about a name that was to be made: what is in its way is named.

@@ -57,7 +57,8 @@ final class Names {
     try {
       files.makeDirectories(path, mode, umask);
     } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.NOT_FOUND) {
+      if (e.errorCode() == ErrorCode.NOT_FOUND
+          && e.path().equals('/' + ClusterPaths.namespace(path))) {
         throw namespaceMissing(path, e);
       }
       throw Failures.ofMaking(e);

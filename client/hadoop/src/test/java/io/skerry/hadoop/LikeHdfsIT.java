@@ -62,6 +62,15 @@ final class LikeHdfsIT {
   }
 
   @Test
+  void onlyANamespaceThatIsMissingIsSaidToBe() throws IOException {
+    files.createSymlink(new Path("/demo/nowhere"), new Path("/demo/dangling"), false);
+    for (String path : List.of("/absent/a/b", "/demo/dangling/a")) {
+      String said = assertThrows(IOException.class, () -> files.mkdirs(new Path(path))).toString();
+      assertEquals(path.startsWith("/absent"), said.contains("no namespace"), said);
+    }
+  }
+
+  @Test
   void aFileContextUploadsInParts() throws Exception {
     FileContext context = FileContext.getFileContext(files.getUri(), files.getConf());
     Path file = files.makeQualified(new Path("/demo/in-parts/file"));

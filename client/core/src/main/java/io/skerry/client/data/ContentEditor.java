@@ -54,12 +54,26 @@ public final class ContentEditor {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
       }
-      // That version cannot be had any more; with a commit that was put off comes the next.
-      synchronized (this) { // and none of another thread takes that away, too
-        sync();
-        return readOnce(position, bytes, offset, length);
-      }
+      return readPresent(position, bytes, offset, length);
     }
+  }
+
+  /// For when a version can be had no more. Others may commit faster than two calls follow each
+  /// other, so each page of extents comes with an open of its own.
+  private synchronized int readPresent(long position, byte[] bytes, int offset, int length)
+      throws SkerryException {
+    sync();
+    int done = 0;
+    while (done < length) {
+      long at = position + done;
+      ContentReader present = opened(WantedPage.over(at, length - done));
+      if (at >= present.status().size()) {
+        return done == 0 ? -1 : done;
+      }
+      int count = (int) Math.min(length - done, present.onePage(at));
+      done += present.read(at, bytes, offset + done, count);
+    }
+    return done;
   }
 
   private int readOnce(long position, byte[] bytes, int offset, int length) throws SkerryException {
@@ -103,9 +117,12 @@ public final class ContentEditor {
   }
 
   private ContentReader committed() throws SkerryException {
-    if (reader.isEmpty()) {
-      reader = Optional.of(ContentReader.open(context, writer.hold()));
-    }
+    return reader.isPresent() ? reader.get() : opened(WantedPage.BEGINNING);
+  }
+
+  private ContentReader opened(WantedPage wanted) throws SkerryException {
+    forgetReader();
+    reader = Optional.of(new ReaderOpening(context).open(writer.hold(), wanted));
     return reader.get();
   }
 
@@ -139,6 +156,14 @@ public final class ContentEditor {
   public synchronized void truncate(long size) throws SkerryException {
     forgetReader();
     writer.truncate(size);
+  }
+
+  /// The same if the file is longer than that now, whoever has made it so.
+  public synchronized void cut(long size) throws SkerryException {
+    look();
+    if (size < size()) {
+      truncate(size);
+    }
   }
 
   public synchronized void sync() throws SkerryException {

@@ -43,48 +43,27 @@ public final class ContentReader {
 
   private volatile boolean closed;
 
-  private ContentReader(
-      DataContext context, RemotePath path, FileStatus status, OpenFileReply opened)
-      throws SkerryException {
-    this.context = context;
-    this.path = path;
-    this.status = status;
-    this.hold = new ReadHold(context, path, status, opened, this::told);
-    pages.keep(ExtentPage.of(path, opened, 0));
-  }
-
-  /// One round trip: attributes, extents, keys, capabilities and addresses.
-  public static ContentReader open(DataContext context, RemotePath path) throws SkerryException {
-    return opened(context, path, context.calls().open(path), /* held= */ false);
-  }
-
-  /// The same, the service holding the file from this moment even if its last name goes.
-  public static ContentReader openHeld(DataContext context, RemotePath path)
-      throws SkerryException {
-    return opened(context, path, context.calls().openHeld(path), /* held= */ true);
-  }
-
-  /// The same for a file that a writer holds, which may have been moved away from its path or have
-  /// lost its last name.
-  static ContentReader open(DataContext context, WriteHold held) throws SkerryException {
-    OpenFileReply reply =
-        context.calls().open(held.path(), held.inode(), held.handle(), held::fresh);
-    return opened(context, held.path(), reply, /* held= */ false);
-  }
-
-  /// Of a file that the service has opened.
-  ///
-  /// @param held whether it holds it already
-  public static ContentReader opened(
-      DataContext context, RemotePath path, OpenFileReply reply, boolean held)
+  /// @param from where the extents begin that were asked for with the open
+  /// @param held whether the service holds the file already
+  static ContentReader of(
+      DataContext context, RemotePath path, OpenFileReply reply, long from, boolean held)
       throws SkerryException {
     FileStatus status = StatusTranslation.status(path, reply.getAttributes());
     if (status.type() == FileType.DIRECTORY) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path.toString());
     }
     ContentReader reader = new ContentReader(context, path, status, reply);
+    reader.pages.keep(ExtentPage.of(path, reply, from));
     context.open().add(reader.hold, reply.getHoldMillis(), held);
     return reader;
+  }
+
+  private ContentReader(
+      DataContext context, RemotePath path, FileStatus status, OpenFileReply opened) {
+    this.context = context;
+    this.path = path;
+    this.status = status;
+    this.hold = new ReadHold(context, path, status, opened, this::told);
   }
 
   public FileStatus status() {
@@ -167,6 +146,11 @@ public final class ContentReader {
       at += next.length();
     }
     return locations;
+  }
+
+  /// How many bytes from a position within the file on can be read with one page of extents.
+  long onePage(long position) throws SkerryException {
+    return page(position).to() - position;
   }
 
   /// What is at this position, at most the wanted bytes.

@@ -13,7 +13,7 @@ final class ExtentPages {
   /// Extents that cost about as much as the call that fetches them.
   static final int FEW = 64;
 
-  private static final int MANY = 1_024;
+  static final int MANY = 1_024;
   private static final int GROWTH = 4;
 
   /// Extents of all pages together; one that has less than a few counts as a few.

@@ -145,7 +145,7 @@ final class ReadHold implements OpenFiles.Open {
   private OpenFileReply byNumber(WantedPage wanted, SkerryException elsewhere)
       throws SkerryException {
     try {
-      OpenFileReply reply = calls().renew(path, status, wanted, handle);
+      OpenFileReply reply = calls().opens().renew(path, status, wanted, handle);
       keep(reply);
       return reply;
     } catch (SkerryException e) {
@@ -156,7 +156,7 @@ final class ReadHold implements OpenFiles.Open {
 
   private OpenFileReply byHandle(WantedPage wanted) throws SkerryException {
     try {
-      return calls().further(path, status, wanted, handle);
+      return calls().opens().further(path, status, wanted, handle);
     } catch (SkerryException e) {
       gone |= e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.VERSION_CONFLICT;
       throw e;
@@ -170,13 +170,13 @@ final class ReadHold implements OpenFiles.Open {
   private OpenFileReply byPath(WantedPage wanted) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = calls().renew(path, status, wanted, handle);
+      reply = calls().opens().renew(path, status, wanted, handle);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED
           && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
         throw e;
       }
-      reply = calls().again(path, status, wanted);
+      reply = calls().opens().again(path, status, wanted);
     }
     if (reply.getAttributes().getInode() != status.inode()) {
       throw conflict();

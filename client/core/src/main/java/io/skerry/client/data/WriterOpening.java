@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 
 /// Opens a file for writing, with a chunk to begin with.
 record WriterOpening(MetadataCalls calls, SpareChunks spares) {
-  private static final int ATTEMPTS = 3;
+  private static final int ATTEMPTS = 16;
 
   /// Makes the file, or opens the one that is there if the options allow it.
   WriteHandle open(RemotePath path, CreateOptions options) throws SkerryException {

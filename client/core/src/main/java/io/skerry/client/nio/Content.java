@@ -21,6 +21,7 @@ sealed interface Content permits Content.Directory, Content.Edited, ReadContent 
 
   void write(long position, byte[] bytes, int offset, int length) throws IOException;
 
+  /// Never makes it longer.
   void truncate(long size) throws IOException;
 
   void sync() throws IOException;
@@ -128,7 +129,7 @@ sealed interface Content permits Content.Directory, Content.Edited, ReadContent 
 
     @Override
     public void truncate(long size) throws IOException {
-      editor.truncate(size);
+      editor.cut(size);
     }
 
     @Override

@@ -140,9 +140,16 @@ final class SkerryFileChannel extends FileChannel {
       }
     }
     aheadAt = -1; // after a failure nobody knows where the stream stands
-    int count = Pieces.read(known, target);
-    aheadAt = position + Math.max(0, count);
-    return count;
+    try {
+      int count = Pieces.read(known, target);
+      aheadAt = position + Math.max(0, count);
+      return count;
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
+        throw e;
+      }
+      return Pieces.read(content, target, position); // an editor goes on with the present version
+    }
   }
 
   private void endAhead() throws IOException {
@@ -259,15 +266,12 @@ final class SkerryFileChannel extends FileChannel {
     }
     requireWritable();
     synchronized (positionLock) {
-      long now = blocking(content::size);
-      if (size < now) {
-        Problems.Call<Boolean> cut =
-            () -> {
-              content.truncate(size);
-              return true;
-            };
-        boolean unused = blocking(() -> changing(cut));
-      }
+      Problems.Call<Boolean> cut =
+          () -> {
+            content.truncate(size);
+            return true;
+          };
+      boolean unused = blocking(() -> changing(cut));
       position = Math.min(position, size);
       return this;
     }

@@ -109,15 +109,24 @@ final class Transfer {
 
   /// A file that is replaced stays until the copy is whole; then it gives way in one step.
   private void copyFile(FileStatus original, Optional<FileStatus> there) throws IOException {
-    if (there.isEmpty()) {
-      makeCopy(original, targetPath);
+    if (there.isPresent() && !there.get().isDirectory()) {
+      replace(original);
       return;
     }
-    if (there.get().isDirectory()) {
+    if (there.isPresent()) {
       to.removeDirectory(targetPath);
-      makeCopy(original, targetPath);
-      return;
     }
+    try {
+      makeCopy(original, targetPath);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.replace()) {
+        throw e;
+      }
+      replace(original); // somebody has made it meanwhile
+    }
+  }
+
+  private void replace(FileStatus original) throws IOException {
     int slash = targetPath.lastIndexOf('/');
     String fresh = targetPath.substring(0, slash + 1) + ".skerry-copy-" + UUID.randomUUID();
     makeCopy(original, fresh);

@@ -98,7 +98,10 @@ final class FileHold {
   }
 
   SharedReader open(FileSystem as, String path) throws SkerryException, FuseFailure {
-    FileReader opened = early.openHeld(as, path);
+    return use(as, early.openHeld(as, path));
+  }
+
+  private SharedReader use(FileSystem as, FileReader opened) throws FuseFailure {
     try {
       requireSame(opened.status());
     } catch (FuseFailure e) {
@@ -152,17 +155,20 @@ final class FileHold {
   }
 
   /// What was committed last.
-  SharedReader openAgain() throws SkerryException, FuseFailure {
+  ///
+  /// @param position of the bytes that are read first
+  SharedReader openAgain(long position, int length) throws SkerryException, FuseFailure {
     FileAccess access = access(false).orElseThrow();
+    FileSystem as = access.files();
     try {
-      return open(access.files(), access.path());
+      return use(as, as.openHeld(access.path(), position, length));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.CAPABILITY_REFUSED
           && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
       // The handle has expired and leads there no more: the name counts.
-      return open(access.files(), nodes.path(node));
+      return use(as, as.openHeld(nodes.path(node), position, length));
     }
   }
 

@@ -195,7 +195,7 @@ public final class OpenedFile {
         }
         // That version can no longer be had: on with the present one, which stays for our part.
         synchronized (this) {
-          forgetVersion();
+          show(hold.openAgain(position, (int) target.byteSize()));
           return readOnce(position, target, sized);
         }
       } catch (SkerryException e) {
@@ -235,7 +235,7 @@ public final class OpenedFile {
 
   private Optional<ReadAhead> version() throws SkerryException, FuseFailure {
     if (version.isEmpty() && committedSize > 0) {
-      show(hold.openAgain());
+      show(hold.openAgain(0, 0));
     }
     return version;
   }

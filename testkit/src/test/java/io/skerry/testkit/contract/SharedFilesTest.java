@@ -1,0 +1,179 @@
+package io.skerry.testkit.contract;
+
+import static io.skerry.testkit.contract.NioChannels.bytes;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.client.FileReader;
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Two programs use the same files and names without locks, and neither fails for it (ADR 0141).
+@ExtendWith(SharedCluster.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SharedFilesTest {
+  private static final String FOLDER = "/demo/shared-files/";
+
+  /// More than a page of extents has.
+  private static final int PIECES = 1_200;
+
+  private static final int STEP = 100;
+  private static final int ROUNDS = 20;
+
+  private Skerry alice;
+  private FileSystem one;
+  private FileSystem other;
+
+  @BeforeAll
+  void connect(LocalCluster cluster) throws IOException {
+    alice = cluster.connect("alice");
+    Map<String, ?> settings = Map.of("client", cluster.config("alice", "a"));
+    one = FileSystems.newFileSystem(URI.create("skerry://one-of-two/"), settings);
+    other = FileSystems.newFileSystem(URI.create("skerry://other-of-two/"), settings);
+    Files.createDirectory(one.getPath(FOLDER));
+  }
+
+  @AfterAll
+  void close() throws IOException {
+    one.close();
+    other.close();
+    alice.close();
+  }
+
+  /// @return its content
+  private byte[] inPieces(String name) throws IOException {
+    byte[] content = new byte[PIECES * STEP];
+    try (FileChannel file = FileChannel.open(other.getPath(FOLDER, name), CREATE, WRITE)) {
+      for (int at = STEP / 2; at < content.length; at += STEP) {
+        Arrays.fill(content, at, at + STEP / 2, (byte) (1 + at % 127));
+        file.write(ByteBuffer.wrap(content, at, STEP / 2), at);
+      }
+    }
+    return content;
+  }
+
+  /// The version before is gone then, though all bytes stay.
+  private int commit(String name) throws IOException {
+    try (FileChannel file = FileChannel.open(other.getPath(FOLDER, name), WRITE)) {
+      return file.write(ByteBuffer.allocate(1), 0);
+    }
+  }
+
+  @Test
+  void aChannelThatWritesReadsOnAfterCommitsOfOthers() throws Exception {
+    byte[] content = inPieces("table");
+    for (boolean positional : List.of(true, false)) {
+      try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "table"), READ, WRITE)) {
+        file.read(ByteBuffer.allocate(1), 0);
+        commit("table");
+        ByteBuffer all = ByteBuffer.allocate(content.length + 1);
+        assertEquals(content.length, positional ? file.read(all, 0) : file.read(all));
+        assertArrayEquals(content, Arrays.copyOf(all.array(), content.length));
+      }
+    }
+  }
+
+  @Test
+  void itFindsTheEndWhereOthersHaveCutTheFile() throws Exception {
+    byte[] content = inPieces("cut");
+    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "cut"), READ, WRITE)) {
+      file.read(ByteBuffer.allocate(1), 0);
+      alice.files().truncate(FOLDER + "cut", STEP);
+      assertEquals(-1, file.read(ByteBuffer.allocate(1), content.length - 1));
+    }
+  }
+
+  @Test
+  void whatAnOpenWasForIsReadThoughACommitFollows() throws Exception {
+    byte[] content = inPieces("far");
+    byte[] end = new byte[200 * STEP];
+    int from = content.length - end.length;
+    try (FileReader file = alice.files().openHeld(FOLDER + "far", from, end.length)) {
+      commit("far");
+      assertEquals(end.length, file.read(from, end, 0, end.length));
+    }
+    assertArrayEquals(Arrays.copyOfRange(content, from, content.length), end);
+  }
+
+  @Test
+  void truncatingCountsWhatOthersHaveDoneSinceTheOpen() throws Exception {
+    Path log = Files.createFile(other.getPath(FOLDER, "log"));
+    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "log"), WRITE)) {
+      Files.write(log, bytes(100), APPEND);
+      file.truncate(50);
+      assertEquals(50, Files.size(log));
+      Files.write(log, bytes(10));
+      file.truncate(30);
+      assertArrayEquals(bytes(10), Files.readAllBytes(log));
+    }
+  }
+
+  @Test
+  void copiesReplaceATargetThatAppearsMeanwhile() throws Exception {
+    Files.write(one.getPath(FOLDER, "original"), bytes(10));
+    for (int round = 0; round < ROUNDS; round++) {
+      String name = "copy-" + round;
+      together(() -> copy(one, name), () -> copy(other, name));
+      assertArrayEquals(bytes(10), Files.readAllBytes(one.getPath(FOLDER, name)));
+    }
+  }
+
+  private static Path copy(FileSystem files, String name) throws IOException {
+    return Files.copy(
+        files.getPath(FOLDER, "original"), files.getPath(FOLDER, name), REPLACE_EXISTING);
+  }
+
+  @Test
+  void directoriesAreMadeThoughTheirTopIsRemovedMeanwhile() throws Exception {
+    for (int round = 0; round < ROUNDS; round++) {
+      String top = FOLDER + "top-" + round;
+      alice.files().makeDirectory(top, 0755);
+      together(
+          () -> {
+            alice.files().makeDirectories(top + "/a/b/c", 0755);
+            return true;
+          },
+          () -> {
+            for (int wait = 0; wait < 3; wait++) { // so long until the other one has found it
+              alice.files().touch(top);
+            }
+            alice.files().deleteTree(top);
+            return true;
+          });
+    }
+  }
+
+  private static void together(Callable<Object> first, Callable<Object> second) throws Exception {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Object> done : threads.invokeAll(List.of(first, second))) {
+        done.get();
+      }
+    }
+  }
+}
