@@ -16,4 +16,11 @@ public final class PinnedPath {
   public static String of(String path, long inode) throws SkerryException {
     return RemotePath.parse(path).expecting(inode).text();
   }
+
+  /// The same of an entry as it was listed, or looked at without following a link. The root of a
+  /// namespace is what it is, and needs no pin.
+  public static String of(FileStatus entry) throws SkerryException {
+    RemotePath path = RemotePath.parse(entry.path());
+    return path.names().isEmpty() ? entry.path() : path.expecting(entry.inode()).text();
+  }
 }

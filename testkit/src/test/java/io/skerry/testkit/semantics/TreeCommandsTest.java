@@ -10,12 +10,18 @@ import io.skerry.testkit.fault.CliRun;
 import io.skerry.testkit.promise.Contents;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -65,16 +71,17 @@ class TreeCommandsTest {
   }
 
   @Test
-  void aRefusalDeepInsideIsToldOnce() {
-    commands.succeed("--as", "admin", "chown", "bob", root + "/1/1/1");
-    CliRun.Result result = commands.run(List.of("setfacl", "-R", "-m", "u:bob:r", root));
-    assertEquals(1, result.exitCode());
-    assertEquals(1, result.errorLines().size());
-    assertTrue(result.err().contains("/1/1/1: "), result.err());
+  void aRefusalDeepInsideIsToldOnceAndAllElseIsChanged() throws IOException {
+    commands.succeed("--as", "admin", "chown", "bob", root + "/1/1");
+    refusedOnce("setfacl", "-R", "-m", "u:bob:r", root);
+    for (String file : files) {
+      assertTrue(alice.files().stat(file).hasAcl(), file);
+    }
+    refusedOnce("--as", "admin", "chown", "-R", "no-such-user", root);
   }
 
   @Test
-  void linesComeInTheOrderOfTheTreeUpToAFailure() throws Exception {
+  void linesComeInTheOrderOfTheTreeAndGoOnBehindAFailure() throws Exception {
     List<String> digests = new ArrayList<>();
     for (String file : files) {
       byte[] digest =
@@ -87,8 +94,60 @@ class TreeCommandsTest {
         List.of(commands.succeed("ls", "-R", root).split("\n\n", -1)));
 
     alice.files().setMode(root + "/1", 0);
-    CliRun.Result result = commands.run(List.of("checksum", "-r", root));
+    digests.subList(9, 18).clear();
+    assertEquals(digests, refusedOnce("checksum", "-r", root).lines().toList());
+    assertTrue(refusedOnce("find", root).contains(files.getLast()));
+    assertTrue(refusedOnce("ls", "-R", root).contains(directories.getLast() + ':'));
+    assertTrue(refusedOnce("du", root).endsWith('\t' + root + '\n'));
+    alice.files().setMode(root + "/1", 0755);
+    alice.files().setMode(files.getFirst(), 0);
+    assertEquals(files.size() - 1, refusedOnce("checksum", "-r", root).lines().count());
+  }
+
+  /// @return what it has printed all the same
+  private String refusedOnce(String... words) {
+    CliRun.Result result = commands.run(List.of(words));
     assertEquals(1, result.exitCode());
-    assertEquals(digests.subList(0, 9), result.out().lines().toList());
+    assertEquals(1, result.errorLines().size(), result.err());
+    return result.out();
+  }
+
+  /// Alice keeps changing a directory and a file of hers for links to what she may not read.
+  @Test
+  void p5NoAdministratorIsLedOutOfATree(@TempDir Path local) throws Exception {
+    String secret = root + "-secret";
+    commands.succeed("--as", "admin", "mkdir", secret);
+    commands.succeed("--as", "admin", "touch", secret + "/0");
+    commands.succeed("--as", "admin", "chmod", "700", secret);
+    String bait = root + "/0";
+    alice.files().createSymbolicLink(bait + "/link", secret);
+    alice.files().createSymbolicLink(bait + "/1/link", secret + "/0");
+    AtomicBoolean over = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<Boolean> swapping =
+          threads.submit(
+              () -> {
+                while (!over.get()) {
+                  alice.files().exchange(bait + "/0", bait + "/link");
+                  alice.files().exchange(bait + "/1/0", bait + "/1/link");
+                }
+                return true;
+              });
+      try {
+        for (int round = 0; round < 8; round++) {
+          commands.run(List.of("--as", "admin", "chmod", "-R", "777", bait));
+          commands.run(List.of("--as", "admin", "get", "-r", bait, local + "/" + round));
+        }
+      } finally {
+        over.set(true);
+      }
+      assertTrue(swapping.get());
+    }
+    assertTrue(commands.succeed("--as", "admin", "ls", "-l", secret).startsWith("-rw-r--r--"));
+    assertEquals(0700, alice.files().stat(secret).mode());
+    try (Stream<Path> fetched =
+        Files.find(local, 9, (_, it) -> it.isRegularFile() && it.size() == 0)) {
+      assertEquals(List.of(), fetched.toList(), "only the secret is empty");
+    }
   }
 }

@@ -35,28 +35,26 @@ public final class ChangeModeCommand implements Callable<Integer> {
   @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final EachPath each;
 
   public ChangeModeCommand(Shell shell) {
-    this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
   public Integer call() {
     ModeChange change = ModeChange.parse(mode);
-    return EachPath.run(shell, paths, (files, path) -> change(files, path, change));
+    return each.run(paths, (files, path) -> change(files, path, change));
   }
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
     FileStatus start = files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW);
-    TreeChange.run(
-        files,
-        start,
-        recursive,
-        status -> {
+    TreeChange.Change one =
+        (entry, status) -> {
           if (!status.isSymbolicLink()) {
-            files.setMode(status.path(), change.apply(status.mode(), status.isDirectory()));
+            files.setMode(entry, change.apply(status.mode(), status.isDirectory()));
           }
-        });
+        };
+    new TreeChange(each, files, one).run(start, recursive);
   }
 }

@@ -40,10 +40,10 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
   @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final EachPath each;
 
   public ChangeOwnerCommand(Shell shell) {
-    this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
@@ -54,7 +54,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
     if (user.isEmpty() && group.isEmpty()) {
       throw Failure.usage("chown: name an owner, a :group or both");
     }
-    return EachPath.run(shell, paths, (files, path) -> change(files, path, user, group));
+    return each.run(paths, (files, path) -> change(files, path, user, group));
   }
 
   private static Optional<String> part(String text) {
@@ -65,10 +65,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
     Links links = keepLinks || recursive ? Links.KEEP : Links.FOLLOW;
-    TreeChange.run(
-        files,
-        files.stat(path.path()),
-        recursive,
-        status -> files.setOwner(status.path(), user, group, links));
+    new TreeChange(each, files, (entry, _) -> files.setOwner(entry, user, group, links))
+        .run(files.stat(path.path()), recursive);
   }
 }

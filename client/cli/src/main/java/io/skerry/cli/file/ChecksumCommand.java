@@ -42,15 +42,17 @@ public final class ChecksumCommand implements Callable<Integer> {
   private List<String> paths = List.of();
 
   private final Shell shell;
+  private final EachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
   public ChecksumCommand(Shell shell) {
     this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::path);
+    int exitCode = each.run(paths, this::path);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -70,15 +72,13 @@ public final class ChecksumCommand implements Callable<Integer> {
 
   private void tree(FileSystem files, FileStatus start) throws IOException {
     try (InOrder digests = new InOrder(FILES_AT_ONCE)) {
-      Tree.read(
-          files,
-          start,
-          Integer.MAX_VALUE,
+      Tree.Visitor add =
           (entry, depth) -> {
             if (entry.isRegular()) {
-              digests.add(() -> read(files, entry.path()));
+              digests.add(each.inTurn(() -> read(files, entry.path())));
             }
-          });
+          };
+      new Tree(each, Integer.MAX_VALUE, add).read(files, start);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,10 +52,12 @@ public final class DiskUsageCommand implements Callable<Integer> {
   private List<String> paths = List.of();
 
   private final Shell shell;
+  private final EachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
   public DiskUsageCommand(Shell shell) {
     this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   /// What a tree holds.
@@ -66,7 +69,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::measure);
+    int exitCode = each.run(paths, this::measure);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -98,12 +101,19 @@ public final class DiskUsageCommand implements Callable<Integer> {
     while (entries.hasNext()) {
       TreeEntry entry = entries.next();
       FileStatus its = entry.status();
-      sum = sum.plus(its.isDirectory() ? usage(its, entry.entries()) : new Usage(its.size(), 1));
+      sum = sum.plus(its.isDirectory() ? below(entry) : new Usage(its.size(), 1));
     }
     if (!summary) {
       print(at.path(), sum);
     }
     return sum;
+  }
+
+  /// Nothing for a directory that cannot be listed.
+  private Usage below(TreeEntry directory) throws IOException {
+    AtomicReference<Usage> sum = new AtomicReference<>(new Usage(0, 0));
+    each.entry(() -> sum.set(usage(directory.status(), directory.entries())));
+    return sum.get();
   }
 
   private void print(String path, Usage usage) {

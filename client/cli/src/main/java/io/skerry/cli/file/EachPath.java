@@ -3,6 +3,7 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.Reason;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.parallel.InOrder;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
@@ -12,42 +13,100 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Does one thing to every path of a command line, as coreutils do: a path that fails costs one
-/// line on standard error and the exit code, not the other paths.
+/// line on standard error and the exit code, not the other paths. So does an entry of a tree.
 final class EachPath {
+  /// Failures that say nothing of the next entry.
+  private static final Set<ErrorCode> OF_ONE_ENTRY =
+      EnumSet.of(
+          ErrorCode.NOT_FOUND,
+          ErrorCode.STALE,
+          ErrorCode.NOT_A_DIRECTORY,
+          ErrorCode.IS_A_DIRECTORY,
+          ErrorCode.SYMBOLIC_LINK_LOOP,
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.NOT_PERMITTED,
+          ErrorCode.VERSION_CONFLICT,
+          ErrorCode.CHECKSUM_MISMATCH,
+          ErrorCode.CHUNK_NOT_FOUND,
+          ErrorCode.KEY_DESTROYED);
+
   /// What to do with one path.
   interface Action {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
 
   private final Shell shell;
-  private int exitCode = ExitCode.DONE;
+  private volatile int exitCode = ExitCode.DONE;
 
-  private EachPath(Shell shell) {
+  EachPath(Shell shell) {
     this.shell = shell;
   }
 
   /// Runs the action for each and answers the exit code.
   static int run(Shell shell, List<String> typed, Action action) {
-    return run(shell, typed, List.of(), action);
+    return new EachPath(shell).run(typed, action);
   }
 
   /// @param others the further paths of the command line, which must be in the same cluster
   static int run(Shell shell, List<String> typed, List<String> others, Action action) {
+    return new EachPath(shell).run(typed, others, action);
+  }
+
+  /// For an action that goes through trees by {@link #entry}.
+  int run(List<String> typed, Action action) {
+    return run(typed, List.of(), action);
+  }
+
+  private int run(List<String> typed, List<String> others, Action action) {
     List<RemotePath> all =
         Stream.concat(typed.stream(), others.stream()).map(RemotePath::parse).toList();
-    EachPath each = new EachPath(shell);
     try (Skerry skerry = new Connections(shell).open(all)) {
       for (RemotePath path : all.subList(0, typed.size())) {
-        if (!each.one(skerry.files(), path, action)) {
+        if (!one(skerry.files(), path, action)) {
           break;
         }
       }
     }
-    return each.exitCode;
+    return exitCode;
+  }
+
+  /// Does something to an entry of a tree, on any thread, and tells if that fails.
+  ///
+  /// @throws IOException if the other entries would fail likewise
+  void entry(InOrder.Use step) throws IOException {
+    try {
+      step.run();
+    } catch (UncheckedIOException e) {
+      failed(Reason.cause(e));
+    } catch (IOException e) {
+      failed(e);
+    }
+  }
+
+  /// The same for one that is fetched beside others: its failure is told in its turn.
+  InOrder.Fetch inTurn(InOrder.Fetch fetch) {
+    return () -> {
+      try {
+        InOrder.Use use = fetch.run();
+        return () -> entry(use);
+      } catch (SkerryException e) {
+        return () -> failed(e);
+      }
+    };
+  }
+
+  /// As {@link #entry} does with a failure.
+  void failed(IOException failure) throws IOException {
+    if (!(failure instanceof SkerryException remote && OF_ONE_ENTRY.contains(remote.errorCode()))) {
+      throw failure;
+    }
+    boolean _ = complain(failure);
   }
 
   /// Answers whether it makes sense to go on with the next path.
@@ -62,7 +121,7 @@ final class EachPath {
     }
   }
 
-  private boolean complain(Exception failure) {
+  private synchronized boolean complain(Exception failure) {
     exitCode = ExitCode.FAILED;
     shell.terminal().error(Reason.line(failure));
     return !(failure instanceof SkerryException remote)

@@ -60,16 +60,18 @@ public final class FindCommand implements Callable<Integer> {
   private List<String> paths = List.of();
 
   private final Shell shell;
+  private final EachPath each;
 
   public FindCommand(Shell shell) {
     this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
   public Integer call() {
     Predicate<FileStatus> wanted = byName().and(byType()).and(bySize());
     List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = EachPath.run(shell, paths, (files, path) -> find(files, path, wanted, found));
+    int exitCode = each.run(paths, (files, path) -> find(files, path, wanted, found));
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -82,10 +84,7 @@ public final class FindCommand implements Callable<Integer> {
       Predicate<FileStatus> wanted,
       List<Map<String, Object>> found)
       throws IOException {
-    Tree.read(
-        files,
-        files.stat(path.path()),
-        depthMax,
+    Tree.Visitor print =
         (status, depth) -> {
           if (depth < depthMin || !wanted.test(status)) {
             return;
@@ -98,7 +97,8 @@ public final class FindCommand implements Callable<Integer> {
                 .out()
                 .print(shell.terminal().shown(status.path()) + (nul ? '\0' : '\n'));
           }
-        });
+        };
+    new Tree(each, depthMax, print).read(files, files.stat(path.path()));
   }
 
   private Predicate<FileStatus> byName() {

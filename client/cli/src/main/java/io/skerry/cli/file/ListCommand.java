@@ -83,16 +83,18 @@ public final class ListCommand implements Callable<Integer> {
   private List<String> paths = List.of();
 
   private final Shell shell;
+  private final EachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
   private boolean first = true;
 
   public ListCommand(Shell shell) {
     this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::list);
+    int exitCode = each.run(paths, this::list);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -147,7 +149,7 @@ public final class ListCommand implements Callable<Integer> {
     if (recursive) {
       try (InOrder below = new InOrder(PAGES_AHEAD)) {
         for (FileStatus entry : visible.stream().filter(FileStatus::isDirectory).toList()) {
-          below.add(() -> begin(files, path.child(entry.name())));
+          below.add(each.inTurn(() -> begin(files, path.child(entry.name()))));
         }
       }
     }

@@ -57,10 +57,10 @@ public final class SetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final EachPath each;
 
   public SetAclCommand(Shell shell) {
-    this.shell = shell;
+    this.each = new EachPath(shell);
   }
 
   @Override
@@ -72,21 +72,20 @@ public final class SetAclCommand implements Callable<Integer> {
     modify.ifPresent(text -> wanted.addAll(AclText.parse(text, /* withRights= */ true)));
     List<AclText.Wish> unwanted = new ArrayList<>();
     remove.ifPresent(text -> unwanted.addAll(AclText.parse(text, /* withRights= */ false)));
-    return EachPath.run(shell, paths, (files, path) -> change(files, path, wanted, unwanted));
+    return each.run(paths, (files, path) -> change(files, path, wanted, unwanted));
   }
 
   private void change(
       FileSystem files, RemotePath path, List<AclText.Wish> wanted, List<AclText.Wish> unwanted)
       throws IOException {
-    TreeChange.run(
-        files,
-        files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW),
-        recursive,
-        status -> {
+    TreeChange.Change one =
+        (entry, status) -> {
           if (!status.isSymbolicLink()) {
-            change(files, status.path(), status.isDirectory(), new Wishes(wanted, unwanted));
+            change(files, entry, status.isDirectory(), new Wishes(wanted, unwanted));
           }
-        });
+        };
+    new TreeChange(each, files, one)
+        .run(files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW), recursive);
   }
 
   private record Wishes(List<AclText.Wish> wanted, List<AclText.Wish> unwanted) {

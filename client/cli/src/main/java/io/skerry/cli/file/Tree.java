@@ -7,33 +7,30 @@ import java.io.IOException;
 import java.util.Iterator;
 
 /// Visits a tree in the cluster, directories before what they hold.
-final class Tree {
+///
+/// @param each is told of directories that cannot be listed
+/// @param depthMax levels below the start
+record Tree(EachPath each, int depthMax, Visitor visitor) {
   /// What to do with one entry.
   interface Visitor {
     void visit(FileStatus status, int depth) throws IOException;
   }
 
-  private Tree() {}
-
   /// Visits the start and everything below it; symbolic links are not followed. Directories are
   /// listed ahead of the visitor, who must change nothing.
-  ///
-  /// @param depthMax levels below the start
-  static void read(FileSystem files, FileStatus start, int depthMax, Visitor visitor)
-      throws IOException {
+  void read(FileSystem files, FileStatus start) throws IOException {
     visitor.visit(start, 0);
     if (start.isDirectory() && depthMax > 0) {
-      visit(files.walk(start.path(), depthMax, /* located= */ false), 1, depthMax, visitor);
+      visit(files.walk(start.path(), depthMax, /* located= */ false), 1);
     }
   }
 
-  private static void visit(Iterator<TreeEntry> entries, int depth, int depthMax, Visitor visitor)
-      throws IOException {
+  private void visit(Iterator<TreeEntry> entries, int depth) throws IOException {
     while (entries.hasNext()) {
       TreeEntry entry = entries.next();
       visitor.visit(entry.status(), depth);
       if (entry.status().isDirectory() && depth < depthMax) {
-        visit(entry.entries(), depth + 1, depthMax, visitor);
+        each.entry(() -> visit(entry.entries(), depth + 1));
       }
     }
   }

@@ -4,16 +4,21 @@ import io.skerry.cli.parallel.Descents;
 import io.skerry.cli.parallel.Outcomes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.PinnedPath;
+import io.skerry.client.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
-/// Changes the entries of a tree, many at a time; symbolic links are not followed. A directory is
-/// listed after its own change, which may be what opens it. After a failure nothing more is begun.
+/// Changes the entries of a tree, many at a time. A directory is listed after its own change, which
+/// may be what opens it. No symbolic link is followed, not even one that somebody puts in the place
+/// of an entry meanwhile to have an administrator change other files.
 final class TreeChange {
   private static final int HELPERS = 31;
 
+  private final EachPath each;
   private final FileSystem files;
   private final Change change;
   private final Descents descents = new Descents(HELPERS);
@@ -21,47 +26,59 @@ final class TreeChange {
 
   /// What to do with one entry, on any thread.
   interface Change {
-    void make(FileStatus entry) throws IOException;
+    /// @param path by which to change it
+    void make(String path, FileStatus entry) throws IOException;
   }
 
-  private TreeChange(FileSystem files, Change change) {
+  /// @param each is told of entries that fail
+  TreeChange(EachPath each, FileSystem files, Change change) {
+    this.each = each;
     this.files = files;
     this.change = change;
   }
 
-  /// Returns when no change is under way any more.
+  /// Returns when no change is under way any more. For one use.
   ///
-  /// @throws IOException the first failure
-  static void run(FileSystem files, FileStatus start, boolean recursive, Change change)
-      throws IOException {
+  /// @throws IOException a failure that is not of one entry; after it nothing more was begun
+  void run(FileStatus start, boolean recursive) throws IOException {
     if (!recursive) {
-      change.make(start);
+      change.make(start.path(), start);
       return;
     }
-    TreeChange tree = new TreeChange(files, change);
-    tree.visit(start);
+    visit(start);
     try {
-      tree.descents.drain();
-      tree.outcome.complete(null);
+      descents.drain();
+      outcome.complete(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      tree.outcome.completeExceptionally(new InterruptedIOException("interrupted"));
+      outcome.completeExceptionally(new InterruptedIOException("interrupted"));
     }
-    Outcomes.await(tree.outcome);
+    Outcomes.await(outcome);
   }
 
   private void visit(FileStatus status) {
     try {
-      change.make(status);
-      if (status.isDirectory()) {
-        Iterator<FileStatus> entries = files.list(status.path()).iterator();
-        while (!outcome.isDone() && entries.hasNext()) {
-          FileStatus entry = entries.next();
-          descents.run(() -> visit(entry));
-        }
-      }
+      each.entry(() -> changeAll(PinnedPath.of(status), status));
     } catch (IOException | RuntimeException | Error e) {
       outcome.completeExceptionally(e);
+    }
+  }
+
+  private void changeAll(String path, FileStatus status) throws IOException {
+    try {
+      change.make(path, status);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
+        throw e;
+      }
+      each.failed(e); // somebody else's directory may hold the caller's files
+    }
+    if (status.isDirectory()) {
+      Iterator<FileStatus> entries = files.list(path).iterator();
+      while (!outcome.isDone() && entries.hasNext()) {
+        FileStatus entry = entries.next();
+        descents.run(() -> visit(entry));
+      }
     }
   }
 }

@@ -83,6 +83,6 @@ public final class CopyCommand implements Callable<Integer> {
     if (destination.path().startsWith(source.path() + '/')) {
       throw Failure.of(source + ": cannot be copied into itself");
     }
-    copy.copy(files.stat(source.path()), destination);
+    copy.copy(Source.named(files.stat(source.path())), destination);
   }
 }

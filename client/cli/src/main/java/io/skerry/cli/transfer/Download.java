@@ -46,12 +46,13 @@ final class Download {
   }
 
   /// Copies one source, whatever it is, to exactly this path.
-  void copy(FileStatus source, Path target) {
+  void copy(Source found, Path target) {
+    FileStatus source = found.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(Job.named(source.path(), target), source.size(), () -> file(source, target));
+          job.file(Job.named(source.path(), target), source.size(), () -> file(found, target));
       case SYMBOLIC_LINK -> job.link(Job.named(source.path(), target), () -> link(source, target));
-      case DIRECTORY -> job.descend(() -> directory(source, target));
+      case DIRECTORY -> job.descend(() -> directory(found, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           job.other(
               () -> {
@@ -60,14 +61,15 @@ final class Download {
     }
   }
 
-  private void directory(FileStatus source, Path target) throws IOException {
+  private void directory(Source found, Path target) throws IOException {
+    FileStatus source = found.status();
     if (!job.options().recursive()) {
       throw Failure.of(source.path() + ": is a directory (use -r)");
     }
     if (!job.directory(() -> makeDirectory(source, target))) {
       return;
     }
-    for (FileStatus entry : files.list(source.path())) {
+    for (FileStatus entry : files.list(found.pinned())) {
       if (job.stopped()) {
         return;
       }
@@ -77,7 +79,7 @@ final class Download {
       if (Name.problem(entry.name()).isPresent()) {
         job.problem(entry.path() + ": this name cannot be used here");
       } else {
-        copy(entry, target.resolve(entry.name()));
+        copy(found.entry(entry), target.resolve(entry.name()));
       }
     }
   }
@@ -106,10 +108,10 @@ final class Download {
     }
   }
 
-  private void file(FileStatus source, Path target) throws IOException {
+  private void file(Source source, Path target) throws IOException {
     checkFree(target);
     Path fresh = temporary(target);
-    try (FileReader reader = files.open(source.path());
+    try (FileReader reader = source.open(files);
         InputStream in = reader.stream()) {
       FileStatus opened = reader.status();
       try (OutputStream out =

@@ -4,7 +4,6 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
@@ -81,7 +80,6 @@ public final class GetCommand implements Callable<Integer> {
     if (source.isRoot()) {
       throw Failure.of("/: name a namespace, for example /demo");
     }
-    FileStatus status = files.stat(source.path());
-    download.copy(status, target);
+    download.copy(Source.named(files.stat(source.path())), target);
   }
 }

@@ -41,42 +41,44 @@ final class RemoteCopy {
   }
 
   /// Copies one source, whatever it is, to exactly this path.
-  void copy(FileStatus source, RemotePath target) {
+  void copy(Source found, RemotePath target) {
+    FileStatus source = found.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(Job.named(source.path(), target), source.size(), () -> file(source, target));
+          job.file(Job.named(source.path(), target), source.size(), () -> file(found, target));
       case SYMBOLIC_LINK -> job.link(Job.named(source.path(), target), () -> link(source, target));
-      case DIRECTORY -> job.descend(() -> directory(source, target));
+      case DIRECTORY -> job.descend(() -> directory(found, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           job.link(Job.named(source.path(), target), () -> special(source, target));
     }
   }
 
-  private void directory(FileStatus source, RemotePath target) throws IOException {
+  private void directory(Source found, RemotePath target) throws IOException {
+    FileStatus source = found.status();
     if (!job.options().recursive()) {
       throw Failure.of(source.path() + ": is a directory (use -r)");
     }
-    if (reflink && job.options().wholeTrees() && cloned(source, target)) {
+    if (reflink && job.options().wholeTrees() && cloned(found, target)) {
       return;
     }
     if (!job.directory(() -> makeDirectory(source, target))) {
       return;
     }
-    for (FileStatus entry : files.list(source.path())) {
+    for (FileStatus entry : files.list(found.pinned())) {
       if (job.stopped()) {
         return;
       }
       if (!job.options().excludes(entry.name())) {
-        copy(entry, target.child(entry.name()));
+        copy(found.entry(entry), target.child(entry.name()));
       }
     }
   }
 
   /// Whether the service has made the whole tree at once. What it refuses is cloned one by one:
   /// that shows what stands in the way.
-  private boolean cloned(FileStatus source, RemotePath target) throws IOException {
+  private boolean cloned(Source source, RemotePath target) throws IOException {
     try {
-      job.tree(files.cloneTree(source.path(), target.path(), preserve));
+      job.tree(files.cloneTree(source.pinned(), target.path(), preserve));
       return true;
     } catch (SkerryException e) {
       if (ONE_BY_ONE.contains(e.errorCode())) {
@@ -145,27 +147,29 @@ final class RemoteCopy {
     make(source, target, at -> files.createSpecial(at, source.type(), mode, source.device()));
   }
 
-  private void share(FileStatus source, RemotePath target) throws IOException {
+  private void share(Source found, RemotePath target) throws IOException {
+    FileStatus source = found.status();
     int mode = NewFile.mode(files.attributes().modeAlone(source));
-    make(source, target, at -> files.cloneFile(source.path(), at, mode));
+    make(source, target, at -> files.cloneFile(found.pinned(), at, mode));
     if (preserve) {
       files.setTimes(target.path(), Optional.empty(), Optional.of(source.mtime()));
     }
   }
 
-  private void file(FileStatus source, RemotePath target) throws IOException {
+  private void file(Source source, RemotePath target) throws IOException {
     if (reflink) {
       share(source, target);
       return;
     }
-    CreateOptions options =
-        NewFile.options(source.size(), job.options().force())
-            .withMode(NewFile.mode(files.attributes().modeAlone(source)));
-    if (preserve) {
-      options = options.withMtime(source.mtime());
-    }
-    try (FileReader reader = files.open(source.path());
+    try (FileReader reader = source.open(files);
         InputStream in = reader.stream()) {
+      FileStatus opened = reader.status();
+      CreateOptions options =
+          NewFile.options(opened.size(), job.options().force())
+              .withMode(NewFile.mode(files.attributes().modeAlone(opened)));
+      if (preserve) {
+        options = options.withMtime(opened.mtime());
+      }
       byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, reader.size() + 1)];
       new NewFile(files, target, options).write(in, buffer, job::moved);
     }
