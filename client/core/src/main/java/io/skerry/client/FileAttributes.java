@@ -3,7 +3,9 @@ package io.skerry.client;
 import io.skerry.client.metadata.AttributeCalls;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.types.ErrorCode;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// What stands beside files: extended attributes and access control lists. Symbolic links are
 /// followed.
@@ -32,6 +34,21 @@ public final class FileAttributes {
   /// The value of one; fails with NO_DATA if it is not there.
   public byte[] get(String path, String name) throws SkerryException {
     return calls.get(parsed(path), name);
+  }
+
+  /// All by their names, in byte order. Each takes a call; what goes meanwhile is left out.
+  public Map<String, byte[]> all(String path) throws SkerryException {
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    for (String name : list(path)) {
+      try {
+        values.put(name, get(path, name));
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NO_DATA) {
+          throw e;
+        }
+      }
+    }
+    return values;
   }
 
   public void set(String path, String name, byte[] value, Existing existing)

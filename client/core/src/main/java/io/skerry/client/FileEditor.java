@@ -52,9 +52,8 @@ public final class FileEditor implements Closeable {
     return content.read(position, bytes, offset, length);
   }
 
-  /// The content as it is now from a position on, in order, fetched ahead. A later write ends it;
-  /// after a commit of somebody else it may fail with VERSION_CONFLICT, which {@link #read} does
-  /// not.
+  /// The content as it is now from a position on, in order, fetched ahead; what can be had no more
+  /// of that, as it is later. A later write ends it.
   public InputStream stream(long from) throws SkerryException {
     requirePosition(from);
     return content.stream(from);

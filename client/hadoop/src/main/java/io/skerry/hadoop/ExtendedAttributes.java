@@ -2,8 +2,6 @@ package io.skerry.hadoop;
 
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileAttributes.Existing;
-import io.skerry.client.SkerryException;
-import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -40,19 +38,8 @@ final class ExtendedAttributes {
     return Failures.finding(() -> attributes.list(path));
   }
 
-  /// All of a file; one that somebody removes meanwhile is left out.
   Map<String, byte[]> all(String path) throws IOException {
-    Map<String, byte[]> values = new LinkedHashMap<>();
-    for (String name : list(path)) {
-      try {
-        values.put(name, attributes.get(path, name));
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.NO_DATA) {
-          throw Failures.of(e);
-        }
-      }
-    }
-    return values;
+    return Failures.finding(() -> attributes.all(path));
   }
 
   Map<String, byte[]> get(String path, List<String> names) throws IOException {

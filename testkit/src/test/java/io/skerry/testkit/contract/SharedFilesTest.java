@@ -8,14 +8,17 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -100,7 +103,34 @@ class SharedFilesTest {
   }
 
   @Test
-  void itFindsTheEndWhereOthersHaveCutTheFile() throws Exception {
+  void andHandsAllOfItOn() throws Exception {
+    byte[] content = inPieces("handed-on");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "handed-on"), READ, WRITE)) {
+      file.read(ByteBuffer.allocate(1), 0);
+      commit("handed-on");
+      file.transferTo(0, content.length, Channels.newChannel(out));
+    }
+    assertArrayEquals(content, out.toByteArray());
+  }
+
+  @Test
+  void attributesThatGoWhileAllAreReadAreLeftOut() throws Exception {
+    Path file = Files.createFile(one.getPath(FOLDER, "marked"));
+    Files.setAttribute(file, "user:lasting", bytes(1));
+    for (int round = 0; round < ROUNDS; round++) {
+      Files.setAttribute(file, "user:passing", bytes(1));
+      together(
+          () -> assertInstanceOf(byte[].class, Files.readAttributes(file, "user:*").get("lasting")),
+          () -> {
+            alice.files().attributes().remove(file.toString(), "user.passing");
+            return true;
+          });
+    }
+  }
+
+  @Test
+  void aChannelThatWritesFindsTheEndWhereOthersHaveCutTheFile() throws Exception {
     byte[] content = inPieces("cut");
     try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "cut"), READ, WRITE)) {
       file.read(ByteBuffer.allocate(1), 0);

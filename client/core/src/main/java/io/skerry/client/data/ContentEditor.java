@@ -6,6 +6,7 @@ import io.skerry.client.GivenAttributes;
 import io.skerry.client.SkerryException;
 import io.skerry.client.metadata.RemotePath;
 import io.skerry.proto.types.ErrorCode;
+import java.io.InputStream;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
@@ -90,7 +91,11 @@ public final class ContentEditor {
   }
 
   /// Reads on from there in the content as it is now.
-  public synchronized ReadCursor stream(long from) throws SkerryException {
+  public InputStream stream(long from) throws SkerryException {
+    return new EditorStream(this, from);
+  }
+
+  synchronized ReadCursor cursor(long from) throws SkerryException {
     return reader().stream(from);
   }
 

@@ -126,12 +126,11 @@ final class AttributeNames {
 
   private static Map<String, Object> userDefined(UserView view, List<String> names)
       throws IOException {
-    List<String> wanted = new ArrayList<>(names);
-    List<String> there = view.list();
     if (names.contains(ALL)) {
-      wanted = there;
+      return new LinkedHashMap<>(view.all());
     }
-    wanted.retainAll(there);
+    List<String> wanted = new ArrayList<>(names);
+    wanted.retainAll(view.list());
     Map<String, Object> values = new LinkedHashMap<>();
     for (String name : wanted) {
       values.put(name, view.value(name));

@@ -140,16 +140,9 @@ final class SkerryFileChannel extends FileChannel {
       }
     }
     aheadAt = -1; // after a failure nobody knows where the stream stands
-    try {
-      int count = Pieces.read(known, target);
-      aheadAt = position + Math.max(0, count);
-      return count;
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
-        throw e;
-      }
-      return Pieces.read(content, target, position); // an editor goes on with the present version
-    }
+    int count = Pieces.read(known, target);
+    aheadAt = position + Math.max(0, count);
+    return count;
   }
 
   private void endAhead() throws IOException {

@@ -18,6 +18,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.EnumSet;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -210,10 +211,8 @@ final class Transfer {
 
   private void copyAttributes(FileStatus original, String made) throws IOException {
     if (!original.isSymbolicLink()) {
-      FileAttributes ofSource = from.attributes();
-      for (String name : ofSource.list(sourcePath)) {
-        byte[] value = ofSource.get(sourcePath, name);
-        to.attributes().set(made, name, value, FileAttributes.Existing.ANY);
+      for (Map.Entry<String, byte[]> one : from.attributes().all(sourcePath).entrySet()) {
+        to.attributes().set(made, one.getKey(), one.getValue(), FileAttributes.Existing.ANY);
       }
     }
     try {

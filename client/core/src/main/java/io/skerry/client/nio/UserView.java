@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The extended attributes of a file whose names begin with "user.", without that.
 record UserView(SkerryPath path, Links links) implements UserDefinedFileAttributeView {
@@ -45,6 +47,19 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
           }
           return names;
         });
+  }
+
+  Map<String, byte[]> all() throws IOException {
+    String located = located();
+    Map<String, byte[]> values = new LinkedHashMap<>();
+    Problems.about(path, () -> attributes().all(located))
+        .forEach(
+            (name, value) -> {
+              if (name.startsWith(PREFIX)) {
+                values.put(name.substring(PREFIX.length()), value);
+              }
+            });
+    return values;
   }
 
   byte[] value(String name) throws IOException {
