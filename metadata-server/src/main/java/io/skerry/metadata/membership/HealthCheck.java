@@ -131,7 +131,7 @@ public final class HealthCheck {
       problems.add(
           new Problem(
               "copies",
-              lacking + " copies are still to be made",
+              lacking + (lacking == 1 ? " copy is" : " copies are") + " still to be made",
               "the nodes that should have them fetch them when they are up",
               ""));
     }

@@ -73,13 +73,15 @@ public final class KernelMemory {
     return invalidate(node, Range.NONE);
   }
 
-  /// Makes the kernel drop pages. It waits for those that are being read or written, so this takes
+  /// Makes the kernel drop pages. It waits for those that are being read or written, so that takes
   /// a thread of its own: others answer those requests, and virtual ones fetch their bytes.
   void drop(long node, OldPages old) {
-    CompletableFuture.runAsync(
-            () -> old.drop(pages -> drop(node, pages)),
-            task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
-        .join();
+    old.drop(
+        pages ->
+            CompletableFuture.runAsync(
+                    () -> drop(node, pages),
+                    task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
+                .join());
   }
 
   private void drop(long node, Range pages) {
