@@ -17,8 +17,8 @@ public final class PinnedPath {
     return RemotePath.parse(path).expecting(inode).text();
   }
 
-  /// The same of an entry as it was listed, or looked at without following a link. The root of a
-  /// namespace is what it is, and needs no pin.
+  /// The same of an entry as it was found by names, not by a number, and without following a link
+  /// there. The root of a namespace is what it is, and needs no pin.
   public static String of(FileStatus entry) throws SkerryException {
     RemotePath path = RemotePath.parse(entry.path());
     return path.names().isEmpty() ? entry.path() : path.expecting(entry.inode()).text();

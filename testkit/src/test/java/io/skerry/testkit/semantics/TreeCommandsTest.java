@@ -1,5 +1,6 @@
 package io.skerry.testkit.semantics;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -110,6 +112,28 @@ class TreeCommandsTest {
     assertEquals(1, result.exitCode());
     assertEquals(1, result.errorLines().size(), result.err());
     return result.out();
+  }
+
+  @Test
+  void aFileThatIsReplacedAfterItsListingIsFetchedAllTheSame(@TempDir Path local) throws Exception {
+    String folder = root + "/0/0";
+    for (int i = 0; i < 100; i++) {
+      alice.files().cloneFile(folder + "/0", folder + "/before-" + i, 0644);
+    }
+    alice.files().cloneFile(folder + "/0", folder + "/last", 0644);
+    Path copy = local.resolve("copy");
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<String> fetching =
+          threads.submit(
+              () -> commands.succeed("get", "-r", "--parallel=1", folder, copy.toString()));
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> Files.exists(copy.resolve("0")));
+      alice.files().rename(files.getLast(), folder + "/last", /* replace= */ true);
+      fetching.get();
+    }
+    assertTrue(Files.exists(copy.resolve("last")));
   }
 
   /// Alice keeps changing a directory and a file of hers for links to what she may not read.

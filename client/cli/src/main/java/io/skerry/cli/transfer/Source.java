@@ -54,7 +54,7 @@ record Source(FileStatus status, OptionalLong directory) {
         if (!now.isRegular()) {
           break;
         }
-        return files.open(PinnedPath.of(now));
+        return files.open(PinnedPath.of(status.path(), now.inode()));
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.NOT_FOUND) {
           break;
