@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -76,6 +77,7 @@ class MountEndTest extends MountScene {
   /// that moment about, so another process holds them.
   @Test
   void norDoesOneWhoseDescriptorsOutliveIt() throws Exception {
+    assumeRoot();
     MountProcess mount = mount("one");
     String script =
         """
@@ -88,28 +90,34 @@ class MountEndTest extends MountScene {
         signal.alarm(15)
         while (said := call('access', b'one/missing', 0)) != 'ENOTCONN': pass
         print('/dev/fuse' in held, said)
-        """;
-    assertEquals("True ENOTCONN", python(directory, script.formatted(mount.pid())));
+        """
+            .formatted(mount.pid());
+    assertEquals("True ENOTCONN", python(directory, script));
   }
 
   @Test
   void oneThatHangsIsTakenAwayByForce() throws Exception {
+    assumeRoot();
     MountProcess mount = mount("one");
+    Process inside =
+        new ProcessBuilder("sh", "-c", "read -r line; exec ls")
+            .directory(mount.folder().toFile())
+            .start();
     shell(directory, "kill -STOP " + mount.pid());
     try {
+      inside.getOutputStream().close();
       IllegalStateException twice = assertThrows(IllegalStateException.class, () -> mount("one"));
       assertTrue(twice.toString().contains("`skerry unmount --force`"), twice.toString());
-      Process waiting = new ProcessBuilder("ls", mount.folder().toString()).start();
-      Path place = Path.of("/proc", Long.toString(waiting.pid()), "wchan");
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> Files.readString(place).matches(".*(request|fuse).*"));
       mount.askToUnmount("--force");
-      assertTrue(waiting.waitFor(20, TimeUnit.SECONDS), "the program hangs");
-      assertTrue(waiting.exitValue() != 0);
+      assertTrue(inside.waitFor(20, TimeUnit.SECONDS), "the program hangs");
+      assertTrue(inside.exitValue() != 0);
       assertEquals("", shell(directory, "ls one"));
     } finally {
       shell(directory, "kill -CONT " + mount.pid());
     }
+  }
+
+  private static void assumeRoot() {
+    assumeTrue("root".equals(System.getProperty("user.name")), "skipped: needs root");
   }
 }

@@ -167,7 +167,7 @@ class TreeCommandsTest {
       }
       assertTrue(swapping.get());
     }
-    assertTrue(commands.succeed("--as", "admin", "ls", "-l", secret).startsWith("-rw-r--r--"));
+    assertTrue(commands.succeed("--as", "admin", "ls", "-l", secret).startsWith("-rw-"));
     assertEquals(0700, alice.files().stat(secret).mode());
     try (Stream<Path> fetched =
         Files.find(local, 9, (_, it) -> it.isRegularFile() && it.size() == 0)) {

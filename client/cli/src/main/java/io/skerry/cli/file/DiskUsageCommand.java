@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Reason;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
@@ -11,12 +12,12 @@ import io.skerry.client.Links;
 import io.skerry.client.TreeEntry;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -111,9 +112,14 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   /// Nothing for a directory that cannot be listed.
   private Usage below(TreeEntry directory) throws IOException {
-    AtomicReference<Usage> sum = new AtomicReference<>(new Usage(0, 0));
-    each.entry(() -> sum.set(usage(directory.status(), directory.entries())));
-    return sum.get();
+    try {
+      return usage(directory.status(), directory.entries());
+    } catch (UncheckedIOException e) {
+      each.failed(Reason.cause(e));
+    } catch (IOException e) {
+      each.failed(e);
+    }
+    return new Usage(0, 0);
   }
 
   private void print(String path, Usage usage) {

@@ -59,10 +59,10 @@ final class AbortSwitch implements AutoCloseable {
     }
   }
 
-  private static int call(long number, long first, long second) throws IOException {
+  private static int call(long which, long first, long second) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = Native.state(arena);
-      long result = (long) SYSCALL.invokeExact(state, number, first, second, 0L, 0L, 0L);
+      long result = (long) SYSCALL.invokeExact(state, which, first, second, 0L, 0L, 0L);
       if (result < 0) {
         throw Native.failed("fusectl is not mounted on " + USUAL, Native.errno(state));
       }
