@@ -23,4 +23,12 @@ public final class PinnedPath {
     RemotePath path = RemotePath.parse(entry.path());
     return path.names().isEmpty() ? entry.path() : path.expecting(entry.inode()).text();
   }
+
+  /// A path with which a call fails with STALE unless the names before the last lead to this
+  /// directory: for who fills one that he has made or looked at. All else is as above.
+  ///
+  /// @param directory as in {@link FileStatus#inode}
+  public static String inDirectory(String path, long directory) throws SkerryException {
+    return RemotePath.parse(path).expectingDirectory(directory).text();
+  }
 }

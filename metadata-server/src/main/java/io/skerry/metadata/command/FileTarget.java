@@ -11,13 +11,15 @@ import java.util.Optional;
 /// @param follow whether a symbolic link in the last name is followed; those before it always are
 /// @param opened how far the caller has proven to have the start, a file, open
 /// @param expected what the last name must stand for
+/// @param expectedDirectory where the names before the last must lead
 public record FileTarget(
     int namespace,
     InodeId base,
     List<Name> names,
     boolean follow,
     Opened opened,
-    Optional<InodeId> expected) {
+    Optional<InodeId> expected,
+    Optional<InodeId> expectedDirectory) {
   /// What a caller has shown of an open of the file.
   public enum Opened {
     /// Nothing: the way there counts.
@@ -50,7 +52,7 @@ public record FileTarget(
 
   /// One of which nothing is expected.
   public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow, Opened opened) {
-    this(namespace, base, names, follow, opened, Optional.empty());
+    this(namespace, base, names, follow, opened, Optional.empty(), Optional.empty());
   }
 
   /// One that the caller finds by the way there.
@@ -63,9 +65,15 @@ public record FileTarget(
     this(namespace, base, names, false);
   }
 
-  /// The same name while it stands for this inode; a link there is not followed.
-  public FileTarget expecting(InodeId inode) {
-    return new FileTarget(namespace, base, names, false, opened, Optional.of(inode));
+  /// The same name while it stands for this inode, and in this directory, as far as they are given.
+  /// A link there is not followed.
+  public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
+    return new FileTarget(namespace, base, names, false, opened, inode, directory);
+  }
+
+  /// Whether anything is expected of it.
+  boolean pinned() {
+    return expected.isPresent() || expectedDirectory.isPresent();
   }
 
   /// Whether both are names at the end of the same way.

@@ -137,11 +137,18 @@ public final class PathWalk {
 
   private Landing walk(FileTarget target, boolean followLast) throws RejectedException {
     Landing landing = land(target, followLast);
+    if (target.expectedDirectory().filter(id -> !id.equals(landing.directory().id())).isPresent()) {
+      throw stale("something else has taken the place of its directory");
+    }
     if (target.expected().isPresent()
         && !target.expected().equals(landing.entry().map(Dentry::child))) {
-      throw new RejectedException(ErrorCode.STALE, "The name no longer stands for that file");
+      throw stale("its name no longer stands for it");
     }
     return landing;
+  }
+
+  private static RejectedException stale(String why) {
+    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.text() + ": " + why);
   }
 
   private Landing land(FileTarget target, boolean followLast) throws RejectedException {

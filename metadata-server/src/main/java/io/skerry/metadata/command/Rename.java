@@ -51,7 +51,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
   private Pair find(PathWalk walk) throws RejectedException {
     PathWalk.Place from = walk.place(source, ErrorCode.INVALID_ARGUMENT);
     PathWalk.Place to =
-        target.beside(source) && target.expected().isEmpty()
+        target.beside(source) && !target.pinned()
             ? walk.place(from.directory(), target.names().getLast())
             : walk.place(target, ErrorCode.INVALID_ARGUMENT);
     Dentry entry = from.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));

@@ -52,13 +52,17 @@ final class Translation {
       }
     }
     FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
-    if (file.getExpected() == 0) {
+    if (file.getExpected() == 0 && file.getExpectedDirectory() == 0) {
       return target;
     }
     if (names.isEmpty()) {
       throw invalid("an inode can be expected of a name only");
     }
-    return target.expecting(inode(file.getExpected()));
+    return target.expecting(expected(file.getExpected()), expected(file.getExpectedDirectory()));
+  }
+
+  private static Optional<InodeId> expected(long id) {
+    return id == 0 ? Optional.empty() : Optional.of(inode(id));
   }
 
   static InodeId inode(long id) {

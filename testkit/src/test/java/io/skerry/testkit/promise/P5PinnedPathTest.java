@@ -3,6 +3,7 @@ package io.skerry.testkit.promise;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -10,6 +11,7 @@ import io.skerry.client.PinnedPath;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.util.ArrayList;
@@ -50,9 +52,45 @@ class P5PinnedPathTest {
     }
   }
 
+  @Test
+  void nothingIsMadeInWhatHasTakenThePlaceOfADirectory(LocalCluster cluster) throws Exception {
+    var remembering = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
+    try (Skerry alice = Skerry.connect(remembering)) {
+      FileSystem files = alice.files();
+      String meant = "/demo/pinned-directory";
+      String other = meant + "-other";
+      long directory = files.makeDirectory(meant, 0755).inode();
+      String fresh = PinnedPath.inDirectory(meant + "/fresh", directory);
+      String taken = PinnedPath.inDirectory(meant + "/taken", directory);
+      Contents.write(files, taken, Contents.of(1, 100));
+      files.makeDirectory(other, 0755);
+      Contents.write(files, other + "/taken", Contents.of(2, 100));
+      files.rename(meant, meant + "-moved", false);
+      files.createSymbolicLink(meant, other);
+      FileStatus before = files.stat(meant + "/taken");
+
+      assertStale(
+          List.of(
+              () -> files.stat(taken),
+              () -> Contents.overwrite(files, taken, Contents.of(3, 10)),
+              () -> files.delete(taken),
+              () -> files.create(fresh, CreateOptions.defaults()).close(),
+              () -> files.create(fresh, CreateOptions.defaults().appearingAtCommit()).close(),
+              () -> files.makeDirectory(fresh, 0755),
+              () -> files.createSymbolicLink(fresh, "x"),
+              () -> files.createSpecial(fresh, FileType.FIFO, 0644, 0),
+              () -> files.cloneFile(other + "/taken", fresh, 0644),
+              () -> files.cloneTree(meant + "-moved", fresh, false),
+              () -> files.rename(meant + "/taken", fresh, false)));
+      List<FileStatus> there = new ArrayList<>();
+      files.list(meant).forEach(there::add);
+      assertEquals(List.of(before), there);
+    }
+  }
+
   private static void assertNothingIsDone(FileSystem files, String pinned) throws Exception {
     List<FileStatus> before = listed(files);
-    List<Executable> calls =
+    assertStale(
         List.of(
             () -> files.stat(pinned),
             () -> files.open(pinned).close(),
@@ -66,13 +104,16 @@ class P5PinnedPathTest {
             () -> files.rename(MOVED, pinned, true),
             () -> Contents.overwrite(files, pinned, Contents.of(3, 10)),
             () -> files.delete(pinned),
-            () -> files.deleteTree(pinned));
+            () -> files.deleteTree(pinned)));
+    assertEquals(before, listed(files));
+  }
+
+  private static void assertStale(List<Executable> calls) {
     for (Executable call : calls) {
       String which = "call " + calls.indexOf(call);
       assertEquals(
           ErrorCode.STALE, assertThrows(SkerryException.class, call, which).errorCode(), which);
     }
-    assertEquals(before, listed(files));
   }
 
   private static List<FileStatus> listed(FileSystem files) throws SkerryException {

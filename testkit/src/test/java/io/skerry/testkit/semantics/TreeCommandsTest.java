@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.fault.CliRun;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands that work on many entries of a tree at a time.
 @ExtendWith(SharedCluster.class)
@@ -173,5 +177,33 @@ class TreeCommandsTest {
         Files.find(local, 9, (_, it) -> it.isRegularFile() && it.size() == 0)) {
       assertEquals(List.of(), fetched.toList(), "only the secret is empty");
     }
+  }
+
+  /// Alice changes the directory that is being filled for a link to one that she may not write.
+  @ParameterizedTest
+  @ValueSource(strings = {"put", "cp"})
+  void p5NoCopyIsLedOutOfItsTarget(String command, @TempDir Path local) throws Exception {
+    String closed = root + "-closed";
+    commands.succeed("--as", "admin", "mkdir", closed);
+    for (int i = 0; i < 100; i++) {
+      Files.writeString(local.resolve("file-" + i), "text");
+      alice.files().cloneFile(files.getFirst(), root + "/0/0/file-" + i, 0644);
+    }
+    alice.files().createSymbolicLink(root + "/link", closed);
+    Files.setPosixFilePermissions(local, PosixFilePermissions.fromString("rwxr-xr-x"));
+    String source = command.equals("put") ? local.toString() : root + "/0/0";
+    String target = root + "/copy";
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<String> words = List.of("--as", "admin", command, "-r", "--parallel=1", source, target);
+      Future<CliRun.Result> copying = threads.submit(() -> commands.run(words));
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(Duration.ofSeconds(60))
+          .ignoreException(SkerryException.class)
+          .until(() -> alice.files().stat(target).isDirectory());
+      alice.files().exchange(target, root + "/link");
+      copying.get();
+    }
+    assertEquals("", commands.succeed("ls", closed));
   }
 }

@@ -4,11 +4,13 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,11 +61,11 @@ public final class CopyCommand implements Callable<Integer> {
     all.add(target);
     try (Skerry skerry = new Connections(shell).open(all)) {
       FileSystem files = skerry.files();
-      boolean into = Existing.into(files, target, sources.size());
+      Optional<FileStatus> into = Existing.into(files, target, sources.size());
       Job job = new Job(shell, options, "copied");
       RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
       for (RemotePath source : sources) {
-        RemotePath destination = into ? target.child(source.name()) : target;
+        Target destination = Target.named(target).orEntry(into, source.name());
         job.source(() -> copy(copy, files, source, destination));
       }
       int exitCode = job.finish();
@@ -74,13 +76,12 @@ public final class CopyCommand implements Callable<Integer> {
     }
   }
 
-  private static void copy(
-      RemoteCopy copy, FileSystem files, RemotePath source, RemotePath destination)
+  private static void copy(RemoteCopy copy, FileSystem files, RemotePath source, Target destination)
       throws IOException {
-    if (destination.path().equals(source.path())) {
+    if (destination.toString().equals(source.path())) {
       throw Failure.of(source + " and " + destination + " are the same file");
     }
-    if (destination.path().startsWith(source.path() + '/')) {
+    if (destination.toString().startsWith(source.path() + '/')) {
       throw Failure.of(source + ": cannot be copied into itself");
     }
     copy.copy(Source.named(files.stat(source.path())), destination);

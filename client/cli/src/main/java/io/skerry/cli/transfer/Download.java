@@ -66,9 +66,8 @@ final class Download {
     if (!job.options().recursive()) {
       throw Failure.of(source.path() + ": is a directory (use -r)");
     }
-    if (!job.directory(() -> makeDirectory(source, target))) {
-      return;
-    }
+    makeDirectory(source, target);
+    job.directoryMade();
     for (FileStatus entry : files.list(found.pinned())) {
       if (job.stopped()) {
         return;

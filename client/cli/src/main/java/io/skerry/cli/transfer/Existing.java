@@ -21,63 +21,55 @@ final class Existing {
 
   /// Makes something under a name.
   interface Making {
-    void at(String path) throws IOException;
+    FileStatus at(String path) throws IOException;
   }
 
   /// Makes what cannot be written over: a link, a special file, a clone.
   ///
   /// @param force whether what has the name gives way, once the new one is there
-  static void replace(FileSystem files, RemotePath target, boolean force, Making make)
+  /// @return what was made, perhaps under another name
+  static FileStatus replace(FileSystem files, Target target, boolean force, Making make)
       throws IOException {
     try {
-      make.at(target.path());
+      return make.at(target.pinned());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
       }
       if (!force) {
-        throw refused(target.path());
+        throw refused(target.toString());
       }
-      exchange(files, target.path(), make);
+      return exchange(files, target, make);
     }
   }
 
-  private static void exchange(FileSystem files, String path, Making make) throws IOException {
-    String fresh = path.substring(0, path.lastIndexOf('/')) + "/.skerry-" + UUID.randomUUID();
-    make.at(fresh);
+  private static FileStatus exchange(FileSystem files, Target target, Making make)
+      throws IOException {
+    String fresh = target.beside(".skerry-" + UUID.randomUUID());
+    FileStatus made = make.at(fresh);
     try {
-      files.rename(fresh, path, /* replace= */ true);
+      files.rename(fresh, target.pinned(), /* replace= */ true);
     } catch (SkerryException e) {
       files.delete(fresh);
       throw e;
     }
+    return made;
   }
 
-  /// The status, if there is something.
-  static Optional<FileStatus> status(FileSystem files, RemotePath path) throws IOException {
-    try {
-      return Optional.of(files.stat(path.path()));
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.NOT_FOUND && !path.isNamespaceRoot()) {
-        return Optional.empty();
-      }
-      throw e;
-    }
-  }
-
-  /// Whether sources go into this remote target instead of becoming it.
+  /// The directory, if sources go into this remote target instead of becoming it.
   ///
   /// @throws Failure when they should but cannot
-  static boolean into(FileSystem files, RemotePath target, int sources) throws IOException {
+  static Optional<FileStatus> into(FileSystem files, RemotePath target, int sources)
+      throws IOException {
     if (target.isRoot()) {
       throw Failure.of("/: name a namespace, for example /demo");
     }
-    Optional<FileStatus> there = status(files, target);
-    boolean directory = there.filter(FileStatus::isDirectory).isPresent();
-    if (!directory && sources > 1) {
+    Optional<FileStatus> there = Target.named(target).status(files);
+    Optional<FileStatus> directory = there.filter(FileStatus::isDirectory);
+    if (directory.isEmpty() && sources > 1) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, target.path());
     }
-    if (there.isPresent() && !directory && target.directoryMeant()) {
+    if (there.isPresent() && directory.isEmpty() && target.directoryMeant()) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, target.path());
     }
     return directory;

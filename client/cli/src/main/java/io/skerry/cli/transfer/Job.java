@@ -84,9 +84,9 @@ final class Job {
     }
   }
 
-  /// Makes one directory here and now; answers whether it is there.
-  boolean directory(Step make) {
-    return attempt(make, directories);
+  /// Counts a directory that is there now.
+  void directoryMade() {
+    directories.incrementAndGet();
   }
 
   /// Counts a tree that the service has made at once.
@@ -155,22 +155,19 @@ final class Job {
     progress.moved(count);
   }
 
-  private boolean attempt(Step step, AtomicLong counter) {
+  private void attempt(Step step, AtomicLong counter) {
     if (stopped) {
-      return false;
+      return;
     }
     try {
       step.run();
       counter.incrementAndGet();
-      return true;
     } catch (IOException | Failure e) {
       problem(Reason.line(e));
       stopped |= e instanceof SkerryException remote && hopeless(remote);
-      return false;
     } catch (RuntimeException | VirtualMachineError e) {
       // Whatever ended a thread unnoticed would leave files out of a run that seems complete.
       problem(Reason.line(e));
-      return false;
     }
   }
 

@@ -1,6 +1,5 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.config.RemotePath;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
@@ -11,7 +10,7 @@ import java.io.InputStream;
 import java.util.function.LongConsumer;
 
 /// How a transfer makes one file in the cluster: whole, or not at all.
-record NewFile(FileSystem files, RemotePath target, CreateOptions options) {
+record NewFile(FileSystem files, Target target, CreateOptions options) {
   /// More than that is not sent before it is known that the name is free.
   private static final long SMALL_BYTES = 1 << 20;
 
@@ -53,20 +52,20 @@ record NewFile(FileSystem files, RemotePath target, CreateOptions options) {
       writer.close();
       return total;
     } catch (SkerryException e) {
-      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.path()) : e;
+      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.toString()) : e;
     }
   }
 
   /// A symbolic link is replaced, like any file that is there.
   private FileWriter open() throws SkerryException {
     try {
-      return files.create(target.path(), options);
+      return files.create(target.pinned(), options);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.SYMBOLIC_LINK_LOOP || !options.mayExist()) {
         throw e;
       }
-      files.delete(target.path());
-      return files.create(target.path(), options);
+      files.delete(target.pinned());
+      return files.create(target.pinned(), options);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,7 +57,7 @@ public final class PutCommand implements Callable<Integer> {
     List<String> sources = paths.subList(0, paths.size() - 1);
     try (Skerry skerry = new Connections(shell).open(List.of(target))) {
       FileSystem files = skerry.files();
-      boolean into = Existing.into(files, target, sources.size());
+      Optional<FileStatus> into = Existing.into(files, target, sources.size());
       Job job = new Job(shell, options, "stored");
       Upload upload = new Upload(job, files);
       for (String source : sources) {
@@ -67,13 +69,16 @@ public final class PutCommand implements Callable<Integer> {
     }
   }
 
-  private void put(Upload upload, String typed, RemotePath target, boolean into)
+  /// @param directory what the target is, if sources go into it
+  private void put(Upload upload, String typed, RemotePath target, Optional<FileStatus> directory)
       throws IOException {
+    boolean into = directory.isPresent();
+    Target named = Target.named(target);
     if (typed.equals("-")) {
       if (into) {
         throw Failure.of(target + ": Is a directory; standard input needs the name of a file");
       }
-      upload.stream(System.in, target);
+      upload.stream(System.in, named);
       return;
     }
     Path source = shell.local(typed);
@@ -85,7 +90,7 @@ public final class PutCommand implements Callable<Integer> {
       if (!options.recursive()) {
         throw Failure.of(typed + ": is a directory (use -r)");
       }
-      upload.content(source, target);
+      upload.content(source, named, directory.orElseThrow());
       return;
     }
     if (!into && target.directoryMeant() && !Files.isDirectory(source)) {
@@ -99,6 +104,6 @@ public final class PutCommand implements Callable<Integer> {
     }
     // With a slash at its end, a link means the directory that it leads to.
     boolean through = contentOnly || typed.endsWith("/");
-    upload.copy(through ? source.toRealPath() : source, into ? target.child(name) : target);
+    upload.copy(through ? source.toRealPath() : source, named.orEntry(directory, name));
   }
 }

@@ -1,6 +1,5 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
@@ -11,6 +10,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +19,6 @@ import java.util.Set;
 /// new file's own key.
 final class RemoteCopy {
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final int OWNER_ALL = 0700;
   private static final Set<ErrorCode> ONE_BY_ONE =
       EnumSet.of(
           ErrorCode.FILE_TOO_LARGE,
@@ -41,7 +40,7 @@ final class RemoteCopy {
   }
 
   /// Copies one source, whatever it is, to exactly this path.
-  void copy(Source found, RemotePath target) {
+  void copy(Source found, Target target) {
     FileStatus source = found.status();
     switch (source.type()) {
       case REGULAR ->
@@ -53,7 +52,7 @@ final class RemoteCopy {
     }
   }
 
-  private void directory(Source found, RemotePath target) throws IOException {
+  private void directory(Source found, Target target) throws IOException {
     FileStatus source = found.status();
     if (!job.options().recursive()) {
       throw Failure.of(source.path() + ": is a directory (use -r)");
@@ -61,24 +60,24 @@ final class RemoteCopy {
     if (reflink && job.options().wholeTrees() && cloned(found, target)) {
       return;
     }
-    if (!job.directory(() -> makeDirectory(source, target))) {
-      return;
-    }
+    int mode = files.attributes().modeAlone(source);
+    Optional<Instant> mtime = preserve ? Optional.of(source.mtime()) : Optional.empty();
+    FileStatus made = new NewDirectory(target, mode, mtime).make(job, files);
     for (FileStatus entry : files.list(found.pinned())) {
       if (job.stopped()) {
         return;
       }
       if (!job.options().excludes(entry.name())) {
-        copy(found.entry(entry), target.child(entry.name()));
+        copy(found.entry(entry), target.entry(made, entry.name()));
       }
     }
   }
 
   /// Whether the service has made the whole tree at once. What it refuses is cloned one by one:
   /// that shows what stands in the way.
-  private boolean cloned(Source source, RemotePath target) throws IOException {
+  private boolean cloned(Source source, Target target) throws IOException {
     try {
-      job.tree(files.cloneTree(source.pinned(), target.path(), preserve));
+      job.tree(files.cloneTree(source.pinned(), target.pinned(), preserve));
       return true;
     } catch (SkerryException e) {
       if (ONE_BY_ONE.contains(e.errorCode())) {
@@ -88,39 +87,20 @@ final class RemoteCopy {
     }
   }
 
-  private void makeDirectory(FileStatus source, RemotePath target) throws IOException {
-    int mode = files.attributes().modeAlone(source);
-    try {
-      files.makeDirectory(target.path(), mode | OWNER_ALL);
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.ALREADY_EXISTS && files.stat(target.path()).isDirectory()) {
-        return;
-      }
-      throw e;
-    }
-    job.atEnd(
-        () -> {
-          if ((mode | OWNER_ALL) != mode) {
-            files.setMode(target.path(), mode);
-          }
-          if (preserve) {
-            files.setTimes(target.path(), Optional.empty(), Optional.of(source.mtime()));
-          }
-        });
-  }
-
-  private void make(FileStatus source, RemotePath target, Existing.Making make) throws IOException {
+  private FileStatus make(FileStatus source, Target target, Existing.Making make)
+      throws IOException {
     boolean force = job.options().force();
     // By another way the target may be the source itself, or what a link that is copied leads to.
     if (force && same(source, target)) {
       throw Failure.of(source.path() + " and " + target + " are the same file");
     }
-    Existing.replace(files, target, force, make);
+    return Existing.replace(files, target, force, make);
   }
 
-  private boolean same(FileStatus source, RemotePath target) throws IOException {
-    Optional<FileStatus> there = Existing.status(files, target);
-    if (there.isEmpty() || !source.path().startsWith('/' + target.names().getFirst() + '/')) {
+  private boolean same(FileStatus source, Target target) throws IOException {
+    Optional<FileStatus> there = target.status(files);
+    if (there.isEmpty()
+        || !source.path().startsWith('/' + target.path().names().getFirst() + '/')) {
       return false; // each namespace has its own numbers
     }
     if (there.get().inode() == source.inode()) {
@@ -137,26 +117,26 @@ final class RemoteCopy {
     }
   }
 
-  private void link(FileStatus source, RemotePath target) throws IOException {
+  private void link(FileStatus source, Target target) throws IOException {
     String to = source.linkTarget().orElse("");
     make(source, target, at -> files.createSymbolicLink(at, to));
   }
 
-  private void special(FileStatus source, RemotePath target) throws IOException {
+  private void special(FileStatus source, Target target) throws IOException {
     int mode = files.attributes().modeAlone(source);
     make(source, target, at -> files.createSpecial(at, source.type(), mode, source.device()));
   }
 
-  private void share(Source found, RemotePath target) throws IOException {
+  private void share(Source found, Target target) throws IOException {
     FileStatus source = found.status();
     int mode = NewFile.mode(files.attributes().modeAlone(source));
-    make(source, target, at -> files.cloneFile(found.pinned(), at, mode));
+    FileStatus made = make(source, target, at -> files.cloneFile(found.pinned(), at, mode));
     if (preserve) {
-      files.setTimes(target.path(), Optional.empty(), Optional.of(source.mtime()));
+      target.setMtime(files, made, source.mtime());
     }
   }
 
-  private void file(Source source, RemotePath target) throws IOException {
+  private void file(Source source, Target target) throws IOException {
     if (reflink) {
       share(source, target);
       return;

@@ -1,11 +1,9 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Failure;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
-import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -17,7 +15,6 @@ import java.util.Optional;
 /// Copies local files and trees into a cluster.
 final class Upload {
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final int OWNER_ALL = 0700;
 
   private final Job job;
   private final FileSystem files;
@@ -28,11 +25,11 @@ final class Upload {
   }
 
   /// Copies one source, whatever it is, to exactly this path.
-  void copy(Path source, RemotePath target) {
+  void copy(Path source, Target target) {
     job.other(() -> dispatch(source, target));
   }
 
-  private void dispatch(Path source, RemotePath target) throws IOException {
+  private void dispatch(Path source, Target target) throws IOException {
     LocalEntry entry = LocalEntry.of(source);
     switch (entry.kind()) {
       case REGULAR -> job.file(Job.named(source, target), entry.size(), () -> file(entry, target));
@@ -42,17 +39,17 @@ final class Upload {
     }
   }
 
-  private void directory(LocalEntry entry, RemotePath target) throws IOException {
+  private void directory(LocalEntry entry, Target target) throws IOException {
     if (!job.options().recursive()) {
       throw Failure.of(entry.path() + ": is a directory (use -r)");
     }
-    if (job.directory(() -> makeDirectory(entry, target))) {
-      content(entry.path(), target);
-    }
+    FileStatus made =
+        new NewDirectory(target, entry.mode(), Optional.of(entry.mtime())).make(job, files);
+    content(entry.path(), target, made);
   }
 
-  /// Copies what a directory holds into a directory that is there.
-  void content(Path directory, RemotePath target) throws IOException {
+  /// Copies what a directory holds into the one that was found or made at the target.
+  void content(Path directory, Target target, FileStatus there) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         if (job.stopped()) {
@@ -63,7 +60,7 @@ final class Upload {
           continue;
         }
         if (name.isPresent()) {
-          copy(entry, target.child(name.get()));
+          copy(entry, target.entry(there, name.get()));
         } else {
           job.problem(entry + ": the name is not valid UTF-8 and cannot be kept");
         }
@@ -71,31 +68,16 @@ final class Upload {
     }
   }
 
-  /// A directory that is there already keeps its mode and times, as with `cp -r`.
-  private void makeDirectory(LocalEntry entry, RemotePath target) throws IOException {
-    try {
-      files.makeDirectory(target.path(), entry.mode() | OWNER_ALL);
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.ALREADY_EXISTS && files.stat(target.path()).isDirectory()) {
-        return;
-      }
-      throw e;
-    }
-    job.afterFiles(
-        () -> files.setTimes(target.path(), Optional.empty(), Optional.of(entry.mtime())));
-    if ((entry.mode() | OWNER_ALL) != entry.mode()) {
-      job.atEnd(() -> files.setMode(target.path(), entry.mode()));
-    }
-  }
-
-  private void link(LocalEntry entry, RemotePath target) throws IOException {
+  private void link(LocalEntry entry, Target target) throws IOException {
     String to = Files.readSymbolicLink(entry.path()).toString();
-    Existing.replace(files, target, job.options().force(), at -> files.createSymbolicLink(at, to));
-    files.setTimes(target.path(), Optional.empty(), Optional.of(entry.mtime()));
+    boolean force = job.options().force();
+    FileStatus made =
+        Existing.replace(files, target, force, at -> files.createSymbolicLink(at, to));
+    target.setMtime(files, made, entry.mtime());
   }
 
   /// Stores what a stream brings until its end.
-  void stream(InputStream in, RemotePath target) {
+  void stream(InputStream in, Target target) {
     job.file(
         Job.named("-", target),
         0,
@@ -107,7 +89,7 @@ final class Upload {
                 NewFile.options(Long.MAX_VALUE, job.options().force())));
   }
 
-  private void file(LocalEntry entry, RemotePath target) throws IOException {
+  private void file(LocalEntry entry, Target target) throws IOException {
     CreateOptions fresh =
         NewFile.options(entry.size(), job.options().force())
             .withMode(NewFile.mode(entry.mode()))
@@ -119,7 +101,7 @@ final class Upload {
     }
   }
 
-  private long store(InputStream in, byte[] buffer, RemotePath target, CreateOptions options)
+  private long store(InputStream in, byte[] buffer, Target target, CreateOptions options)
       throws IOException {
     return new NewFile(files, target, options).write(in, buffer, job::moved);
   }

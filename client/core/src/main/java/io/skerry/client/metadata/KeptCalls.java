@@ -37,9 +37,7 @@ public final class KeptCalls {
     StatRequest request = StatRequest.newBuilder().setFile(path.reference()).build();
     Optional<Message> known =
         memory.flatMap(kept -> kept.remembered(path.namespace(), asker, request));
-    if (!(known.orElse(null) instanceof StatReply reply)
-        || reply.getAbsent()
-        || path.expected() != 0) {
+    if (!(known.orElse(null) instanceof StatReply reply) || reply.getAbsent() || path.pinned()) {
       return Optional.empty();
     }
     long until = untilNanos(path, request, reply);

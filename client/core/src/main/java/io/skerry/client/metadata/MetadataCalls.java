@@ -57,7 +57,7 @@ public final class MetadataCalls {
   /// Asks what may be answered from memory.
   public <Q extends Message, R extends Message> R query(
       RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
-    if (memory.isEmpty() || path.expected() != 0) {
+    if (memory.isEmpty() || path.pinned()) {
       return query(path, kind.method(), request);
     }
     try {

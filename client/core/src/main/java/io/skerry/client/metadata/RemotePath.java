@@ -14,12 +14,17 @@ import java.util.concurrent.ThreadLocalRandom;
 /// root of all namespaces, "/", has an empty namespace.
 ///
 /// @param start empty: the root of the namespace
-/// @param expected not 0: the inode that the last name must stand for
 public record RemotePath(
-    String namespace, List<String> names, Optional<StartInode> start, long expected) {
+    String namespace, List<String> names, Optional<StartInode> start, Pin pin) {
   /// Between the last name and what is expected of it; no name has a NUL. By the number, a name
   /// that a program got from a stranger does not pass for a pin.
   private static final String PIN = "\0=" + ThreadLocalRandom.current().nextLong() + '=';
+
+  /// What is expected of the last name: the inode that it stands for, and that of its directory. 0
+  /// is any.
+  public record Pin(long inode, long directory) {
+    static final Pin NONE = new Pin(0, 0);
+  }
 
   public RemotePath {
     names = List.copyOf(names);
@@ -27,7 +32,7 @@ public record RemotePath(
 
   /// One whose last name may stand for anything.
   public RemotePath(String namespace, List<String> names, Optional<StartInode> start) {
-    this(namespace, names, start, 0);
+    this(namespace, names, start, Pin.NONE);
   }
 
   /// One from the root of its namespace.
@@ -43,9 +48,11 @@ public record RemotePath(
       return parseNames(text);
     }
     try {
-      long inode = Long.parseLong(text.substring(pin + PIN.length()));
-      return parseNames(text.substring(0, pin)).expecting(inode);
-    } catch (NumberFormatException e) {
+      int comma = text.indexOf(',', pin);
+      long inode = Long.parseLong(text.substring(pin + PIN.length(), comma));
+      long directory = Long.parseLong(text.substring(comma + 1));
+      return parseNames(text.substring(0, pin)).with(new Pin(inode, directory));
+    } catch (NumberFormatException | IndexOutOfBoundsException e) {
       throw refused(printable(text.substring(0, pin)), "nothing may be added to a pinned path");
     }
   }
@@ -90,10 +97,24 @@ public record RemotePath(
 
   /// The same while its last name stands for this inode.
   public RemotePath expecting(long inode) throws SkerryException {
-    if (names.isEmpty() || inode <= 0) {
+    return with(new Pin(inode, 0));
+  }
+
+  /// The same while the names before the last lead to this inode.
+  public RemotePath expectingDirectory(long inode) throws SkerryException {
+    return with(new Pin(0, inode));
+  }
+
+  private RemotePath with(Pin expected) throws SkerryException {
+    if (names.isEmpty() || Math.max(expected.inode(), expected.directory()) <= 0) {
       throw refused(toString(), "pinning takes a name in a namespace and the number of an inode");
     }
-    return new RemotePath(namespace, names, start, inode);
+    return new RemotePath(namespace, names, start, expected);
+  }
+
+  /// Whether anything is expected of its last name.
+  boolean pinned() {
+    return !pin.equals(Pin.NONE);
   }
 
   private static SkerryException refused(String path, String why) {
@@ -157,8 +178,9 @@ public record RemotePath(
         FileRef.newBuilder()
             .setNamespace(namespace)
             .addAllNames(names)
-            .setExpected(expected)
-            .setFollow(links == Links.FOLLOW && expected == 0);
+            .setExpected(pin.inode())
+            .setExpectedDirectory(pin.directory())
+            .setFollow(links == Links.FOLLOW && !pinned());
     start.ifPresent(inode -> file.setBase(inode.inode()));
     if (names.isEmpty()) {
       start.ifPresent(inode -> file.setHandle(inode.handle()));
@@ -169,7 +191,7 @@ public record RemotePath(
   /// As {@link #parse} reads it.
   public String text() {
     String text = written(start.map(StartInode::text));
-    return expected == 0 ? text : text + PIN + expected;
+    return pinned() ? text + PIN + pin.inode() + ',' + pin.directory() : text;
   }
 
   @Override

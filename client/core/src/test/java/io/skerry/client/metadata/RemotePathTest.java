@@ -37,6 +37,9 @@ final class RemotePathTest {
     RemotePath pinned = RemotePath.parse("/demo/a").expecting(7);
     assertEquals(pinned, RemotePath.parse(pinned.text()));
 
+    RemotePath within = RemotePath.parse("/demo/a,1").expectingDirectory(7);
+    assertEquals(within, RemotePath.parse(within.text()));
+
     pathsAreRefused(pinned.text() + "/b");
     pathsAreRefused("/demo/a\0=1=7");
   }

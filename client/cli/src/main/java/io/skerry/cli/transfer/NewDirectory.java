@@ -1,0 +1,41 @@
+package io.skerry.cli.transfer;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.PinnedPath;
+import io.skerry.client.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Instant;
+import java.util.Optional;
+
+/// How a transfer makes one directory in the cluster: open to its owner until it is filled. One
+/// that is there already keeps its mode and times, as with `cp -r`.
+///
+/// @param mtime empty: that of its last change
+record NewDirectory(Target target, int mode, Optional<Instant> mtime) {
+  private static final int OWNER_ALL = 0700;
+
+  /// @return the directory that has the name
+  FileStatus make(Job job, FileSystem files) throws SkerryException {
+    FileStatus there = makeOrFind(job, files);
+    job.directoryMade();
+    return there;
+  }
+
+  private FileStatus makeOrFind(Job job, FileSystem files) throws SkerryException {
+    FileStatus made;
+    try {
+      made = files.makeDirectory(target.pinned(), mode | OWNER_ALL);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+        throw e;
+      }
+      return target.status(files).filter(FileStatus::isDirectory).orElseThrow(() -> e);
+    }
+    mtime.ifPresent(time -> job.afterFiles(() -> target.setMtime(files, made, time)));
+    if ((mode | OWNER_ALL) != mode) {
+      job.atEnd(() -> files.setMode(PinnedPath.of(made), mode));
+    }
+    return made;
+  }
+}
