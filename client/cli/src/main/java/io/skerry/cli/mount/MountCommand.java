@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry mount /demo ~/demo",
-      "  skerry mount -o ro,staleness=5 /demo/photos /mnt/photos",
+      "  skerry mount -o ro,staleness=5s /demo/photos /mnt/photos",
       "  skerry --as gateway mount -o allow_other /demo /mnt/demo",
       "  skerry mount --foreground /demo /mnt/demo"
     })
@@ -44,16 +44,16 @@ public final class MountCommand implements Callable<Integer> {
             + " administrator has allowed your user to act for them (skerry user act-for).",
         "default_permissions: the kernel judges permission bits, too, as it alone can for fifos and"
             + " sockets; slower, and rights of ACLs beyond the bits are lost.",
-        "staleness=SECONDS: the kernel may answer from what it was told so long ago; faster, but"
-            + " changes made elsewhere show later (default: 0).",
+        "staleness=TIME: the kernel may answer from what it was told so long ago, like 5s; faster,"
+            + " but changes made elsewhere show later (default: 0).",
         "metadata_cache=MEBIBYTES: memory for names and attributes, given again as long as nobody"
             + " has changed them (default: 64; 0: always ask).",
         "content_cache=MEBIBYTES: of this machine's disk for what is read of files, encrypted as it"
             + " came, so that it need not come again (default: as the profile says).",
         "nolookahead: far from the service, open and list nothing ahead of programs that go through"
             + " a directory.",
-        "commit=SECONDS: what is written is durable and seen elsewhere within this time, even"
-            + " without fsync or close (default: 30; 0: only by those).",
+        "commit=TIME: what is written is durable and seen elsewhere within this time, even"
+            + " without fsync or close (default: 30s; 0: only by those).",
         "threads=N: requests answered at the same time (default: 16)."
       })
   private List<String> options = List.of();

@@ -10,9 +10,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// What the words of a mount command mean.
 final class MountWords {
+  /// A number alone is one of seconds, as for other file systems.
+  private static final Pattern TIME = Pattern.compile("(\\d*\\.?\\d+)(ms|s|m|h|)");
+
+  private static final Duration TIME_MAX = Duration.ofHours(1);
+
   private MountWords() {}
 
   static MountOptions parse(String path, List<String> words) {
@@ -29,8 +36,8 @@ final class MountWords {
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
             case "nolookahead" -> options.withoutLookahead();
-            case "staleness" -> stale(options, seconds(word, value));
-            case "commit" -> options.withCommit(seconds(word, value));
+            case "staleness" -> stale(options, time(word, value));
+            case "commit" -> options.withCommit(time(word, value));
             case "threads" -> threads(options, word, value);
             case "metadata_cache" -> options.withMetadataCacheBytes(mebibytes(word, value));
             case "content_cache" -> options.withContentCacheBytes(contents(word, value));
@@ -56,14 +63,22 @@ final class MountWords {
     }
   }
 
-  private static Duration seconds(String word, String value) {
-    try {
-      long millis = Math.round(Double.parseDouble(value) * 1000);
-      Duration staleness = Duration.ofMillis(millis);
-      return MountOptions.of("/").withStaleness(staleness).staleness();
-    } catch (IllegalArgumentException e) {
-      throw Failure.usage(word + ": give seconds from 0 to 3600");
+  private static Duration time(String word, String value) {
+    Matcher parts = TIME.matcher(value);
+    if (parts.matches()) {
+      double millis =
+          Double.parseDouble(parts.group(1))
+              * switch (parts.group(2)) {
+                case "ms" -> 1;
+                case "m" -> 60_000;
+                case "h" -> 3_600_000;
+                default -> 1_000;
+              };
+      if (millis <= TIME_MAX.toMillis()) {
+        return Duration.ofMillis(Math.round(millis));
+      }
     }
+    throw Failure.usage(word + ": give a time of an hour at most, like 500ms, 5s or 2m");
   }
 
   private static MountOptions threads(MountOptions options, String word, String value) {
