@@ -103,6 +103,13 @@ class ExplainTest {
     CliRun.Result foreseen = fsck(cli, "--without", "site/b,s3,s4");
     assertEquals(1, foreseen.exitCode(), foreseen.err());
     assertTrue(foreseen.out().contains(FILE + ": 100000 bytes are out of reach"), foreseen.out());
+    assertTrue(fsck(cli, "--without", "site/b,s3,s4", FILE).out().startsWith(FILE + ": 100000"));
+    String beside = FILE.substring(0, FILE.length() - 1);
+    cli.succeed("--as", "admin", "mkdir", beside);
+    assertEquals(0, fsck(cli, "--without", "site/b,s3,s4", beside).exitCode());
+    cli.succeed("--as", "admin", "ln", "-s", FILE, beside + "/link");
+    assertTrue(fsck(cli, beside + "/link").err().contains("is a symbolic link"));
+    assertTrue(fsck(cli, beside + "/missing").err().contains("No such file"));
     assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
     CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--contents"));
     assertEquals("", denied.out());

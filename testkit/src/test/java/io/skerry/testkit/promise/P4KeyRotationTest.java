@@ -192,6 +192,7 @@ class P4KeyRotationTest {
           assertThrows(SkerryException.class, () -> Contents.read(alice.files(), path));
       assertEquals(ErrorCode.KEY_DESTROYED, lost.errorCode(), lost::getMessage);
     }
+    assertTrue(cli.run(List.of("fsck", "/demo")).out().contains(" bytes was erased"));
     assertTrue(cli.run(List.of("explain", "/demo")).out().contains("/demo was erased"));
     assertThrows(SkerryException.class, () -> Contents.write(alice.files(), "/demo/n", content(1)));
     SkerryException noClone =

@@ -1,6 +1,7 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterAdmin;
@@ -9,6 +10,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.client.config.LocalFile;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
+import java.util.List;
 
 /// Runs administration commands and adds to a refusal what the user can do about it.
 final class AsAdmin {
@@ -17,11 +19,21 @@ final class AsAdmin {
     void run(ClusterAdmin cluster) throws IOException;
   }
 
+  /// What to do with files, too.
+  interface ClientAction {
+    void run(Skerry skerry) throws IOException;
+  }
+
   private AsAdmin() {}
 
   static int run(Shell shell, Action action) throws IOException {
-    try (Skerry skerry = new Connections(shell).open()) {
-      action.run(skerry.cluster());
+    return run(shell, List.of(), skerry -> action.run(skerry.cluster()));
+  }
+
+  /// @param paths may name the cluster
+  static int run(Shell shell, List<RemotePath> paths, ClientAction action) throws IOException {
+    try (Skerry skerry = new Connections(shell).open(paths)) {
+      action.run(skerry);
       return ExitCode.DONE;
     } catch (SkerryException e) {
       boolean refused =

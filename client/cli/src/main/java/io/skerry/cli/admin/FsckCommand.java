@@ -1,17 +1,23 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.CheckFinding;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// Examines the metadata.
 @Command(
@@ -24,6 +30,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin fsck",
+      "  skerry --as admin fsck /demo/photos        is all well with these?",
       "  skerry --as admin fsck --contents          which files cannot be read now",
       "  skerry --as admin fsck --without site/b    which could not if that site were lost"
     })
@@ -45,7 +52,17 @@ public final class FsckCommand implements Callable<Integer> {
       description = "As --contents, if these were down, too: storage nodes, or site/SITE.")
   private List<String> without = new ArrayList<>();
 
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "0..1",
+      description =
+          "Tell only of this file or tree, and of faults that have no path; also of its contents,"
+              + " as with --contents. It takes as long as for all files.")
+  private String path = "";
+
   private final Shell shell;
+  private final List<Object> kept = new ArrayList<>();
+  private long findings;
 
   public FsckCommand(Shell shell) {
     this.shell = shell;
@@ -53,35 +70,59 @@ public final class FsckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<Object> kept = new ArrayList<>();
-    AtomicLong count = new AtomicLong();
-    int done =
-        AsAdmin.run(
-            shell,
-            cluster -> {
-              Consumer<CheckFinding> found =
-                  finding -> {
-                    count.incrementAndGet();
-                    tell(finding, kept);
-                  };
-              long rows =
-                  contents || !without.isEmpty()
-                      ? cluster.examineContents(without, found)
-                      : cluster.examine(found);
-              if (json) {
-                shell.terminal().line(Json.text(Json.object("rows", rows, "findings", kept)));
-              } else {
-                shell.terminal().line(rows + " rows examined, " + count + " findings");
-              }
-            });
-    return count.get() == 0 ? done : ExitCode.FAILED;
+    Optional<RemotePath> tree =
+        path.isEmpty() ? Optional.empty() : Optional.of(RemotePath.parse(path));
+    int done = AsAdmin.run(shell, tree.stream().toList(), skerry -> examine(skerry, tree));
+    return findings == 0 ? done : ExitCode.FAILED;
   }
 
-  private void tell(CheckFinding finding, List<Object> kept) {
-    if (json) {
-      kept.add(Json.object("subject", finding.subject(), "what", finding.what()));
-    } else {
-      shell.terminal().line(finding.subject() + ": " + finding.what());
+  private void examine(Skerry skerry, Optional<RemotePath> tree) throws IOException {
+    if (tree.isPresent()) {
+      requireOwnName(skerry.files(), tree.get());
     }
+    Predicate<CheckFinding> inside = finding -> tree.isEmpty() || lies(finding, tree.get());
+    boolean contentsOnly = contents || !without.isEmpty();
+    long rows = 0;
+    if (!contentsOnly) {
+      // What has lost its path may have had one in the tree.
+      rows += skerry.cluster().examine(told(inside.or(it -> !it.subject().startsWith("/"))));
+    }
+    if (contentsOnly || tree.isPresent()) {
+      rows += skerry.cluster().examineContents(without, told(inside));
+    }
+    if (json) {
+      shell.terminal().line(Json.text(Json.object("rows", rows, "findings", kept)));
+    } else {
+      shell.terminal().line(rows + " rows examined, " + findings + " findings");
+    }
+  }
+
+  /// Findings name files without symbolic links, so behind one all would seem well.
+  private static void requireOwnName(FileSystem files, RemotePath tree) throws IOException {
+    String way = "";
+    for (String name : tree.names()) {
+      way += '/' + name;
+      if (files.stat(way).isSymbolicLink()) {
+        throw Failure.of(way + ": is a symbolic link; name what it leads to");
+      }
+    }
+  }
+
+  private static boolean lies(CheckFinding finding, RemotePath tree) {
+    return tree.isRoot() || (finding.subject() + '/').startsWith(tree.path() + '/');
+  }
+
+  private Consumer<CheckFinding> told(Predicate<CheckFinding> wanted) {
+    return finding -> {
+      if (!wanted.test(finding)) {
+        return;
+      }
+      findings++;
+      if (json) {
+        kept.add(Json.object("subject", finding.subject(), "what", finding.what()));
+      } else {
+        shell.terminal().line(finding.subject() + ": " + finding.what());
+      }
+    };
   }
 }
