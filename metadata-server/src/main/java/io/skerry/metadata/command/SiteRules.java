@@ -19,7 +19,8 @@ final class SiteRules {
       if (there < sites.at(site)) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT,
-            "Site %s has %d storage nodes and needs %d, one for each copy; see skerry node list"
+            ("Site %s has %d storage nodes that take data and needs %d, one for each copy; see"
+                    + " skerry node list")
                 .formatted(site, there, sites.at(site)));
       }
     }

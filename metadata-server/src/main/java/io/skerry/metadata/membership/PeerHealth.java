@@ -40,7 +40,7 @@ final class PeerHealth {
       }
     }
     addLines(servers, problems);
-    addNumber(rows, problems);
+    addNumber(rows.peersEver(), problems);
   }
 
   private void addLines(List<NodeLedger.Voter> servers, List<HealthCheck.Problem> problems) {
@@ -119,26 +119,24 @@ final class PeerHealth {
   }
 
   /// A cluster that never had three was meant so.
-  private static void addNumber(RootRows rows, List<HealthCheck.Problem> problems) {
-    long wanted = rows.peersEver().stream().filter(Peer::votes).count();
-    long ever = rows.peersEver().stream().filter(peer -> !peer.address().isEmpty()).count();
+  static void addNumber(List<Peer> peersEver, List<HealthCheck.Problem> problems) {
+    long wanted = peersEver.stream().filter(Peer::votes).count();
+    long ever = peersEver.stream().filter(peer -> !peer.address().isEmpty()).count();
     if (ever < FEW || (wanted >= FEW && wanted % 2 == 1)) {
       return;
     }
     String what =
         wanted < FEW
-            ? "%d left: the loss of one stops the cluster".formatted(wanted)
+            ? "%d left to vote: the loss of one stops the cluster".formatted(wanted)
             : "%d of them survive the loss of %d, as %d would"
                 .formatted(wanted, (wanted - 1) / 2, wanted - 1);
+    String more =
+        peersEver.stream().anyMatch(Peer::learns)
+            ? "let a learner vote (skerry node voter NAME)"
+            : "add one (skerry token create metadata NAME, then skerry join)";
+    String fewer = ", or remove one or take its vote (skerry node remove, skerry node learner)";
     problems.add(
-        new HealthCheck.Problem(
-            "metadata servers",
-            what,
-            "",
-            wanted < FEW
-                ? "add one: skerry token create metadata NAME, then skerry join"
-                : "add one (skerry token create metadata NAME), or remove one or take its vote"
-                    + " (skerry node remove, skerry node learner)"));
+        new HealthCheck.Problem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
   }
 
   private static String subject(NodeLedger.Voter voter) {

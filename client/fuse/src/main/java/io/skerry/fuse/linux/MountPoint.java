@@ -200,8 +200,9 @@ public record MountPoint(Path folder) {
             () ->
                 new IOException(
                     folder
-                        + ": is mounted already and does not answer; `skerry unmount --force`"
-                        + " takes it away"));
+                        + ": is mounted already and does not answer. It may be waiting for its"
+                        + " cluster: see skerry health. `skerry unmount --force` takes it away,"
+                        + " with what was written and not yet closed or synced"));
   }
 
   private boolean disconnected() {
