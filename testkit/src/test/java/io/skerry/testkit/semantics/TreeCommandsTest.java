@@ -110,6 +110,14 @@ class TreeCommandsTest {
     assertEquals(files.size() - 1, refusedOnce("checksum", "-r", root).lines().count());
   }
 
+  @Test
+  void aCopyThatLiesInItsSourceBehindALinkEnds() throws IOException {
+    alice.files().createSymbolicLink(root + "/link", "0");
+    refusedOnce("cp", "-r", root + "/0", root + "/link/copy");
+    assertEquals("0\n1\n2", commands.succeed("ls", root + "/0/copy"));
+    refusedOnce("cp", "-r", "-f", root + "/link/1", root + "/0");
+  }
+
   /// @return what it has printed all the same
   private String refusedOnce(String... words) {
     CliRun.Result result = commands.run(List.of(words));

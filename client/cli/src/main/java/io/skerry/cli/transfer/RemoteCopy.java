@@ -31,6 +31,9 @@ final class RemoteCopy {
   private final boolean preserve;
   private final boolean reflink;
 
+  /// Inode of the directory that the present source of the command is copied to.
+  private volatile long top;
+
   /// @param reflink whether content is shared instead of copied
   RemoteCopy(Job job, FileSystem files, boolean preserve, boolean reflink) {
     this.reflink = reflink;
@@ -60,9 +63,19 @@ final class RemoteCopy {
     if (reflink && job.options().wholeTrees() && cloned(found, target)) {
       return;
     }
+    // Behind a symbolic link the copy may lie in its source, and would grow without an end.
+    if (found.directory().isPresent() && is(source, top, target)) {
+      throw Failure.of(source.path() + ": is the copy itself, and is left out");
+    }
     int mode = files.attributes().modeAlone(source);
     Optional<Instant> mtime = preserve ? Optional.of(source.mtime()) : Optional.empty();
     FileStatus made = new NewDirectory(target, mode, mtime).make(job, files);
+    if (is(source, made.inode(), target)) {
+      throw sameFile(source, target);
+    }
+    if (found.directory().isEmpty()) {
+      top = made.inode();
+    }
     for (FileStatus entry : files.list(found.pinned())) {
       if (job.stopped()) {
         return;
@@ -92,23 +105,31 @@ final class RemoteCopy {
     boolean force = job.options().force();
     // By another way the target may be the source itself, or what a link that is copied leads to.
     if (force && same(source, target)) {
-      throw Failure.of(source.path() + " and " + target + " are the same file");
+      throw sameFile(source, target);
     }
     return Existing.replace(files, target, force, make);
   }
 
+  private static Failure sameFile(FileStatus source, Target target) {
+    return Failure.of(source.path() + " and " + target + " are the same file");
+  }
+
+  /// Whether a file is this inode of the target's namespace: each has its own numbers.
+  private static boolean is(FileStatus file, long inode, Target target) {
+    return file.inode() == inode
+        && (file.path() + '/').startsWith('/' + target.path().names().getFirst() + '/');
+  }
+
   private boolean same(FileStatus source, Target target) throws IOException {
     Optional<FileStatus> there = target.status(files);
-    if (there.isEmpty()
-        || !source.path().startsWith('/' + target.path().names().getFirst() + '/')) {
-      return false; // each namespace has its own numbers
+    if (there.isEmpty()) {
+      return false;
     }
-    if (there.get().inode() == source.inode()) {
-      return true;
-    }
+    long inode = there.get().inode();
     try {
-      return source.isSymbolicLink()
-          && files.stat(source.path(), Links.FOLLOW).inode() == there.get().inode();
+      return is(source, inode, target)
+          || (source.isSymbolicLink()
+              && is(files.stat(source.path(), Links.FOLLOW), inode, target));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw e;
