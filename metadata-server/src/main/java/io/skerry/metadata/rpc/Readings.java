@@ -4,6 +4,8 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,12 +25,13 @@ final class Readings<P> implements AutoCloseable {
 
   private static final Duration IDLE_MAX = Duration.ofMinutes(2);
 
-  /// A reader that has missed the last part asks again within this.
-  private static final Duration REPEATED_MAX = Duration.ofSeconds(10);
+  /// Of those that have ended so many keep their last part, for a reader that has missed it.
+  private static final int ENDED_MAX = 16;
 
   private static final long VIEW_MILLIS = 4_000;
 
   private final Map<Long, Open> readings = new ConcurrentHashMap<>();
+  private final Deque<Open> retired = new ArrayDeque<>();
 
   /// What the parts come from.
   interface Source<P> extends AutoCloseable {
@@ -73,16 +76,11 @@ final class Readings<P> implements AutoCloseable {
     }
 
     synchronized boolean idle() {
-      return unusedFor(IDLE_MAX);
+      return System.nanoTime() - usedNanos > IDLE_MAX.toNanos();
     }
 
-    /// Whether its reader has everything, as far as can be told.
-    synchronized boolean over() {
-      return source.ended() && unusedFor(REPEATED_MAX);
-    }
-
-    private boolean unusedFor(Duration time) {
-      return System.nanoTime() - usedNanos > time.toNanos();
+    synchronized boolean ended() {
+      return source.ended();
     }
 
     synchronized void close() {
@@ -104,8 +102,7 @@ final class Readings<P> implements AutoCloseable {
       if (number != 0) {
         throw lost();
       }
-      readings.values().removeIf(Open::over);
-      if (readings.size() >= READINGS_MAX) {
+      if (readings.values().stream().filter(open -> !open.ended()).count() >= READINGS_MAX) {
         throw new Failure(
             ErrorCode.NOT_PERMITTED,
             "too much is being read at the same time; try again in some minutes");
@@ -120,7 +117,20 @@ final class Readings<P> implements AutoCloseable {
         known = other;
       }
     }
-    return known.part(number);
+    P part = known.part(number);
+    if (known.ended()) {
+      retire(known);
+    }
+    return part;
+  }
+
+  private synchronized void retire(Open open) {
+    if (!retired.contains(open)) {
+      retired.addLast(open);
+    }
+    if (retired.size() > ENDED_MAX) {
+      readings.values().remove(retired.removeFirst());
+    }
   }
 
   private Open begun(Source<P> source) {

@@ -62,6 +62,22 @@ class ReadingsTest {
   }
 
   @Test
+  void onlyThoseThatAreUnderWayKeepOthersOut() {
+    for (long id = 0; id < 100; id++) {
+      for (int number = 0; number < 3; number++) {
+        readings.part(id, number, Letters::new);
+      }
+    }
+    assertEquals("c", readings.part(99, 2, Letters::new));
+    lost(2);
+
+    for (long id = 100; id < 108; id++) {
+      readings.part(id, 0, Letters::new);
+    }
+    assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(Failure.class, () -> part(0)).code());
+  }
+
+  @Test
   void whoeverComesInTheMiddleBeginsAnew() {
     lost(1);
   }

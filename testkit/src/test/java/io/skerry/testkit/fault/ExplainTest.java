@@ -71,6 +71,7 @@ class ExplainTest {
         assertTrue(said.contains("storage node s1: down"), said);
       }
       await().atMost(PATIENCE).untilAsserted(() -> namesFilesOutOfReach(cli));
+      tellsOfOnePath(cli);
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());
       assertEquals(1, unknown.errorLines().size(), unknown.err());
@@ -103,6 +104,13 @@ class ExplainTest {
     CliRun.Result foreseen = fsck(cli, "--without", "site/b,s3,s4");
     assertEquals(1, foreseen.exitCode(), foreseen.err());
     assertTrue(foreseen.out().contains(FILE + ": 100000 bytes are out of reach"), foreseen.out());
+    assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
+    CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--contents"));
+    assertEquals("", denied.out());
+    assertEquals(1, denied.errorLines().size(), denied.err());
+  }
+
+  private static void tellsOfOnePath(CliRun cli) {
     assertTrue(fsck(cli, "--without", "site/b,s3,s4", FILE).out().startsWith(FILE + ": 100000"));
     String beside = FILE.substring(0, FILE.length() - 1);
     cli.succeed("--as", "admin", "mkdir", beside);
@@ -110,10 +118,6 @@ class ExplainTest {
     cli.succeed("--as", "admin", "ln", "-s", FILE, beside + "/link");
     assertTrue(fsck(cli, beside + "/link").err().contains("is a symbolic link"));
     assertTrue(fsck(cli, beside + "/missing").err().contains("No such file"));
-    assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
-    CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--contents"));
-    assertEquals("", denied.out());
-    assertEquals(1, denied.errorLines().size(), denied.err());
   }
 
   private static CliRun.Result fsck(CliRun cli, String... options) {
