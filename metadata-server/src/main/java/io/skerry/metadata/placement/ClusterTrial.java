@@ -2,12 +2,15 @@ package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// What becomes of a cluster when storage nodes come and go, played through with the planners that
 /// the servers use, as if every copy were made at once. Contents are taken to lie evenly in the
@@ -25,14 +28,17 @@ public final class ClusterTrial {
   /// As the configuration of the metadata servers says.
   ///
   /// @param copies of every chunk
+  /// @param sites where they lie; if that is not anywhere, only the nodes of these sites count
   /// @param balancePercent points of percent by which nodes may differ
-  public record Rules(int copies, int groupsPerNode, int balancePercent) {}
+  public record Rules(int copies, SiteCopies sites, int groupsPerNode, int balancePercent) {}
 
   /// How a cluster is when nothing moves any more.
   ///
   /// @param lowest percent of its disk that the emptiest node uses
+  /// @param highest the same of the fullest one; more than 100 if the contents do not fit
   /// @param moved bytes that were copied to get there
   /// @param movedToOne of these, to the node that got most
+  /// @param undrained nodes that are to be drained and keep copies, since no other may take them
   public record Result(
       int nodes,
       int groups,
@@ -40,29 +46,46 @@ public final class ClusterTrial {
       double average,
       double highest,
       long moved,
-      long movedToOne) {}
+      long movedToOne,
+      int undrained) {}
 
   /// @param known placement groups that there are; none: they are formed
   /// @param contentBytes of all files, each copy counted once
-  /// @throws IllegalArgumentException if there are fewer nodes than copies
+  /// @throws IllegalArgumentException if there are fewer nodes than copies, in all or at a site
   public ClusterTrial(
       List<Node> nodes, List<PlacementGroup> known, long contentBytes, Rules rules) {
     this.rules = rules;
-    nodes.forEach(node -> this.nodes.put(node.id(), node));
+    nodes.forEach(this::add);
     known.forEach(group -> groups.put(group.id(), group));
     form();
     if (groups.isEmpty()) {
-      throw new IllegalArgumentException(
-          rules.copies() + " copies need as many storage nodes; there are " + nodes.size());
+      throw new IllegalArgumentException(lack());
     }
     long each = contentBytes / groups.size();
     groups.keySet().forEach(group -> bytes.put(group, each));
   }
 
+  private void add(Node node) {
+    if (rules.sites().allows(node.place().site())) {
+      nodes.put(node.id(), node);
+    }
+  }
+
+  private String lack() {
+    for (String site : rules.sites().names()) {
+      long there = Spread.atSite(List.copyOf(nodes.values()), site);
+      if (there < rules.sites().at(site)) {
+        return "site %s has %d storage nodes and needs %d, one for each copy"
+            .formatted(site, there, rules.sites().at(site));
+      }
+    }
+    return rules.copies() + " copies need as many storage nodes; there are " + nodes.size();
+  }
+
   /// The cluster after some nodes have come and others have been drained.
   public Result change(Collection<Node> added, Collection<Integer> drained) {
     received.clear();
-    added.forEach(node -> nodes.put(node.id(), node));
+    added.forEach(this::add);
     drained.forEach(
         id -> nodes.computeIfPresent(id, (key, node) -> node.withDuty(Node.Duty.DRAINING)));
     form();
@@ -84,7 +107,7 @@ public final class ClusterTrial {
     while (!memberships.isEmpty()) {
       for (List<Integer> members : memberships) {
         int id = groups.isEmpty() ? 1 : groups.lastKey() + 1;
-        groups.put(id, new PlacementGroup(id, 1, members));
+        groups.put(id, new PlacementGroup(id, 1, members).at(rules.sites()));
       }
       memberships = plan();
     }
@@ -96,6 +119,7 @@ public final class ClusterTrial {
         List.copyOf(nodes.values()),
         List.copyOf(groups.values()),
         rules.copies(),
+        rules.sites(),
         rules.groupsPerNode());
   }
 
@@ -128,12 +152,18 @@ public final class ClusterTrial {
     }
   }
 
-  /// The nodes with as much free space as their groups leave.
-  private List<Node> filled() {
+  /// Bytes by node.
+  private SortedMap<Integer, Long> used() {
     SortedMap<Integer, Long> used = new TreeMap<>();
     for (PlacementGroup group : groups.values()) {
       group.nodes().forEach(node -> used.merge(node, bytesOf(group.id()), Long::sum));
     }
+    return used;
+  }
+
+  /// The nodes with as much free space as their groups leave.
+  private List<Node> filled() {
+    SortedMap<Integer, Long> used = used();
     List<Node> filled = new ArrayList<>(nodes.size());
     for (Node node : nodes.values()) {
       long capacity = node.space().capacityBytes();
@@ -144,8 +174,16 @@ public final class ClusterTrial {
   }
 
   private Result result() {
-    List<Node> serving = filled().stream().filter(Node::takesData).toList();
-    DoubleSummaryStatistics used = serving.stream().mapToDouble(NodeFill::used).summaryStatistics();
+    SortedMap<Integer, Long> held = used();
+    List<Node> serving = nodes.values().stream().filter(Node::takesData).toList();
+    DoubleSummaryStatistics used =
+        serving.stream()
+            .mapToDouble(
+                node ->
+                    100.0
+                        * held.getOrDefault(node.id(), 0L)
+                        / Math.max(1, node.space().capacityBytes()))
+            .summaryStatistics();
     return new Result(
         serving.size(),
         groups.size(),
@@ -153,6 +191,16 @@ public final class ClusterTrial {
         used.getAverage(),
         used.getMax(),
         received.values().stream().mapToLong(Long::longValue).sum(),
-        received.values().stream().mapToLong(Long::longValue).max().orElse(0));
+        received.values().stream().mapToLong(Long::longValue).max().orElse(0),
+        undrained());
+  }
+
+  private int undrained() {
+    SortedSet<Integer> holding = new TreeSet<>();
+    groups.values().forEach(group -> holding.addAll(group.holders()));
+    return (int)
+        nodes.values().stream()
+            .filter(node -> !node.takesData() && holding.contains(node.id()))
+            .count();
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.placement.ClusterTrial;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,9 @@ import java.util.Locale;
 
 /// Says what would move if storage nodes came and went: `simulate --spec FILE`.
 ///
-/// The file is JSON and has `copies`, `groupsPerNode`, `balancePercent`, `contentBytes`, and
-/// `nodes`: each with `name`, `site`, `rack`, `capacityBytes`, and `change`: `none`, `added` or
-/// `drained`.
+/// The file is JSON and has `copies` or `sites` (`berlin=2,paris=1`), `groupsPerNode`,
+/// `balancePercent`, `contentBytes`, and `nodes`: each with `name`, `site`, `rack`,
+/// `capacityBytes`, and `change`: `none`, `added` or `drained`.
 final class TrialRun {
   private static final double TEBIBYTE = 1L << 40;
   private static final String ROW = "%-8s %7s %7s %18s %12s %14s";
@@ -25,9 +26,11 @@ final class TrialRun {
   private final boolean json;
 
   private TrialRun(Settings settings) throws Refusal {
+    SiteCopies sites = sites(settings.text("sites", ""));
     rules =
         new ClusterTrial.Rules(
-            settings.small("copies", 3),
+            sites.anywhere() ? settings.small("copies", 3) : sites.ofCopies().size(),
+            sites,
             settings.small("groupsPerNode", MetadataConfig.PLACEMENT_GROUPS_PER_NODE_DEFAULT),
             settings.small("balancePercent", 10));
     contentBytes = settings.number("contentBytes");
@@ -36,6 +39,14 @@ final class TrialRun {
       take(entry);
     }
     settings.finish();
+  }
+
+  private static SiteCopies sites(String text) throws Refusal {
+    try {
+      return text.isEmpty() ? SiteCopies.ANYWHERE : SiteCopies.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new Refusal(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private void take(Settings entry) throws Refusal {
@@ -76,13 +87,25 @@ final class TrialRun {
     }
     ClusterTrial.Result now = trial.change(List.of(), List.of());
     ClusterTrial.Result then = trial.change(added, drained);
+    if (then.undrained() > 0) {
+      throw new Refusal(
+          ("%d of the nodes could not be drained: too few, or too full ones, would be left for %s"
+                  + "; add some")
+              .formatted(
+                  then.undrained(),
+                  rules.sites().anywhere() ? rules.copies() + " copies" : rules.sites()));
+    }
     if (json) {
       return List.of("{\"now\":" + json(now) + ",\"then\":" + json(then) + "}");
     }
-    return List.of(
-        ROW.formatted("", "nodes", "groups", "used %: min-max", "moved TiB", "to one node"),
-        row("now", now),
-        row("then", then));
+    List<String> lines = new ArrayList<>();
+    lines.add(ROW.formatted("", "nodes", "groups", "used %: min-max", "moved TiB", "to one node"));
+    lines.add(row("now", now));
+    lines.add(row("then", then));
+    if (then.highest() > 100) {
+      lines.add("The contents do not fit: a node would need more than its disk. Add nodes.");
+    }
+    return lines;
   }
 
   private static String row(String when, ClusterTrial.Result result) {

@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.Node;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// What a trial says of a cluster: nodes become even, and not much more moves than must.
 class ClusterTrialTest {
-  private static final ClusterTrial.Rules RULES = new ClusterTrial.Rules(3, 16, 5);
+  private static final ClusterTrial.Rules RULES =
+      new ClusterTrial.Rules(3, SiteCopies.ANYWHERE, 16, 5);
   private static final long CAPACITY = 10L << 40;
   private static final long CONTENT = 20L << 40;
 

@@ -1,5 +1,6 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.NamespaceSpec;
@@ -98,6 +99,6 @@ public final class NamespaceCreate implements Callable<Integer> {
   }
 
   private SiteCopies sites() {
-    return sites.map(NamespaceSites::parsed).orElse(SiteCopies.ANYWHERE);
+    return sites.map(SitesText::parse).orElse(SiteCopies.ANYWHERE);
   }
 }

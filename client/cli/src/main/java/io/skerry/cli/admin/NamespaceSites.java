@@ -1,6 +1,6 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.NamespaceStatus;
 import io.skerry.proto.types.SiteCopies;
@@ -48,7 +48,7 @@ public final class NamespaceSites implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    SiteCopies bound = parsed(sites);
+    SiteCopies bound = SitesText.parse(sites);
     return AsAdmin.run(
         shell,
         cluster -> {
@@ -60,13 +60,5 @@ public final class NamespaceSites implements Callable<Integer> {
           shell.terminal().line("contents move to " + first.sites() + "; how far: skerry health");
           shell.terminal().line("take a new backup: older ones know the former sites only");
         });
-  }
-
-  static SiteCopies parsed(String text) {
-    try {
-      return SiteCopies.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
@@ -8,6 +9,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterDescription;
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.SiteCopies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,12 +37,18 @@ import picocli.CommandLine.Option;
     footer = {
       "  skerry node simulate --add 2",
       "  skerry node simulate --drain s3,s4",
+      "  skerry node simulate --bound berlin=2,paris=1 --add 4 --site berlin",
       "  skerry node simulate --nodes 200 --sites 2 --racks 10 --capacity 40T --used 70 --add 20"
     })
 public final class NodeSimulate implements Callable<Integer> {
   private static final int NODES_MAX = 20_000;
+  private static final int COPIES = 3;
 
-  @Option(names = "--add", paramLabel = "N", description = "Nodes like the first one that come.")
+  @Option(
+      names = "--add",
+      paramLabel = "N",
+      description =
+          "Nodes that come: like those that there are, in turn; with --site at that site.")
   private int add;
 
   @Option(names = "--drain", split = ",", paramLabel = "NODE", description = "Nodes that go.")
@@ -61,7 +70,15 @@ public final class NodeSimulate implements Callable<Integer> {
   private int used = 50;
 
   @Option(names = "--copies", paramLabel = "N", description = "Of every chunk (3).")
-  private int copies = 3;
+  private Optional<Integer> copies = Optional.empty();
+
+  @Option(
+      names = "--bound",
+      paramLabel = "SITE=N,...",
+      description =
+          "All contents are bound to these sites, as by: skerry namespace create --sites. Nodes of"
+              + " other sites are left out.")
+  private Optional<String> bound = Optional.empty();
 
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
@@ -77,24 +94,39 @@ public final class NodeSimulate implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (nodes < 0 || nodes > NODES_MAX || add < 0 || add > NODES_MAX) {
-      throw Failure.usage("--nodes and --add take 0 to " + NODES_MAX);
-    }
-    if (sites < 1 || racks < 1 || copies < 1 || used < 0 || used > 100) {
-      throw Failure.usage("--sites, --racks and --copies take 1 or more, --used 0 to 100");
-    }
-    List<Place> there = nodes > 0 ? made() : ofCluster();
-    if (there.isEmpty()) {
-      throw Failure.of("there is no storage node; name some: --nodes N");
-    }
+    String text = Json.text(spec());
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
-      Files.writeString(spec, Json.text(spec(there)));
+      Files.writeString(spec, text);
       MetadataProgram.run(shell, List.of("simulate", "--spec", spec.toString()));
       return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);
     }
+  }
+
+  /// The question as the metadata server's program takes it.
+  Map<String, Object> spec() throws IOException {
+    if (nodes < 0 || nodes > NODES_MAX || add < 0 || add > NODES_MAX) {
+      throw Failure.usage("--nodes and --add take 0 to " + NODES_MAX);
+    }
+    if (sites < 1 || racks < 1 || copies.orElse(1) < 1 || used < 0 || used > 100) {
+      throw Failure.usage("--sites, --racks and --copies take 1 or more, --used 0 to 100");
+    }
+    if (copies.isPresent() && bound.isPresent()) {
+      throw Failure.usage("--bound says how many copies there are; leave --copies out");
+    }
+    SiteCopies where = bound.map(SitesText::parse).orElse(SiteCopies.ANYWHERE);
+    List<Place> all = nodes > 0 ? made() : ofCluster();
+    List<Place> there = all.stream().filter(place -> where.allows(place.site())).toList();
+    if (there.isEmpty()) {
+      throw Failure.of(
+          all.isEmpty()
+              ? "there is no storage node; name some: --nodes N"
+              : "no storage node stands at these sites; there are: "
+                  + String.join(", ", all.stream().map(Place::site).distinct().toList()));
+    }
+    return spec(there, where);
   }
 
   private List<Place> made() {
@@ -130,27 +162,55 @@ public final class NodeSimulate implements Callable<Integer> {
         .toList();
   }
 
-  private Map<String, Object> spec(List<Place> there) throws Failure {
+  private Map<String, Object> spec(List<Place> there, SiteCopies where) throws Failure {
     Set<String> going = new HashSet<>(drain);
     List<Map<String, Object>> all = new ArrayList<>();
     for (Place place : there) {
       all.add(entry(place, going.remove(place.name()) ? "drained" : "none"));
     }
     if (!going.isEmpty()) {
-      throw Failure.of("no storage node " + String.join(", ", going) + "; see: skerry node list");
+      String at = where.anywhere() ? "" : " at these sites";
+      throw Failure.of(
+          "no storage node " + String.join(", ", going) + at + "; see: skerry node list");
     }
+    List<Place> models = models(there, where);
     for (int i = 0; i < add; i++) {
-      // They take turns in the places that there are.
-      Place like = there.get(i % there.size());
+      Place like = models.get(i % models.size());
       all.add(
           entry(new Place("new" + (i + 1), like.site(), like.rack(), like.capacity(), 0), "added"));
     }
-    long content = there.stream().mapToLong(Place::used).sum() / copies;
-    return Json.object(
-        "copies", copies,
-        "contentBytes", content,
-        "output", json ? "json" : "table",
-        "nodes", all);
+    int each = where.anywhere() ? copies.orElse(COPIES) : where.ofCopies().size();
+    Map<String, Object> spec =
+        Json.object(
+            "contentBytes",
+            there.stream().mapToLong(Place::used).sum() / each,
+            "output",
+            json ? "json" : "table",
+            "nodes",
+            all);
+    spec.putAll(where.anywhere() ? Json.object("copies", each) : Json.object("sites", where));
+    return spec;
+  }
+
+  /// What the new nodes are like, in turn: those of the site or rack that `--site` names, which may
+  /// be a new one.
+  private List<Place> models(List<Place> there, SiteCopies where) {
+    if (add == 0 || shell.globals().site().isEmpty()) {
+      return there;
+    }
+    String[] named = shell.globals().site().get().split("/", 2);
+    String site = named[0];
+    if (!where.allows(site)) {
+      throw Failure.usage("nodes at site " + site + " get nothing of what is bound to " + where);
+    }
+    List<Place> near = there.stream().filter(place -> place.site().equals(site)).toList();
+    return (near.isEmpty() ? there : near)
+        .stream()
+            .map(
+                like ->
+                    new Place(
+                        "", site, named.length > 1 ? named[1] : like.rack(), like.capacity(), 0))
+            .toList();
   }
 
   private static Map<String, Object> entry(Place place, String change) {

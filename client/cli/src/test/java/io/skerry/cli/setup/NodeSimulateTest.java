@@ -1,0 +1,68 @@
+package io.skerry.cli.setup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Shell;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/// What `skerry node simulate` asks the planners. Its nodes s1 to s6 stand at three sites in turn.
+class NodeSimulateTest {
+  private static Map<String, Object> spec(String options) throws IOException {
+    Shell shell = Shell.ofProcess();
+    NodeSimulate command = new NodeSimulate(shell);
+    new CommandLine(command)
+        .addMixin("globals", shell.globals())
+        .parseArgs(("--nodes 6 --sites 3 --capacity 1200 " + options).split(" ", -1));
+    return command.spec();
+  }
+
+  @Test
+  void onlyWhatLiesAtTheBoundSitesIsContent() throws IOException {
+    Map<String, Object> spec = spec("--bound site1=2,site3=1");
+
+    assertEquals("site1=2,site3=1", String.valueOf(spec.get("sites")));
+    assertEquals(4L * 600 / 3, spec.get("contentBytes"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--add 3, site1/r1 site2/r1 site3/r1",
+    "--add 3 --bound site2=1, site2/r1 site2/r1 site2/r1",
+    "--add 2 --site site3, site3/r1 site3/r1",
+    "--add 2 --site oslo/r7, oslo/r7 oslo/r7"
+  })
+  void newNodesStandWhereTheyAreWanted(String options, String places) throws IOException {
+    List<String> added =
+        ((List<?>) spec(options).getOrDefault("nodes", List.of()))
+            .stream()
+                .map(node -> (Map<?, ?>) node)
+                .filter(node -> "added".equals(node.get("change")))
+                .map(node -> node.get("site") + "/" + node.get("rack"))
+                .toList();
+
+    assertEquals(places, String.join(" ", added));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--bound site1=2 --copies 2, leave --copies out",
+    "--bound site1, invalid sites",
+    "--bound oslo=2, there are: site1",
+    "--bound site1=1 --drain s2, no storage node s2 at these sites",
+    "--bound site1=1 --add 1 --site site2, get nothing"
+  })
+  void whatMakesNoSenseIsRefused(String options, String words) {
+    String message = String.valueOf(assertThrows(Failure.class, () -> spec(options)).getMessage());
+
+    assertTrue(message.contains(words), message);
+  }
+}
