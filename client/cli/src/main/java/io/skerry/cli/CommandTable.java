@@ -10,6 +10,7 @@ import io.skerry.cli.admin.FsckCommand;
 import io.skerry.cli.admin.GroupCommand;
 import io.skerry.cli.admin.GroupCreate;
 import io.skerry.cli.admin.GroupList;
+import io.skerry.cli.admin.GroupShow;
 import io.skerry.cli.admin.HealthCommand;
 import io.skerry.cli.admin.JobCommand;
 import io.skerry.cli.admin.JobList;
@@ -21,6 +22,7 @@ import io.skerry.cli.admin.KeyDrop;
 import io.skerry.cli.admin.KeyErase;
 import io.skerry.cli.admin.KeyList;
 import io.skerry.cli.admin.KeyRotate;
+import io.skerry.cli.admin.KeyShow;
 import io.skerry.cli.admin.NamespaceCoding;
 import io.skerry.cli.admin.NamespaceCommand;
 import io.skerry.cli.admin.NamespaceCompression;
@@ -42,11 +44,13 @@ import io.skerry.cli.admin.NodeMaintenance;
 import io.skerry.cli.admin.NodeRemove;
 import io.skerry.cli.admin.NodeResume;
 import io.skerry.cli.admin.NodeRevoke;
+import io.skerry.cli.admin.NodeShow;
 import io.skerry.cli.admin.NodeVoter;
 import io.skerry.cli.admin.TokenCommand;
 import io.skerry.cli.admin.TokenCreate;
 import io.skerry.cli.admin.TokenList;
 import io.skerry.cli.admin.TokenRevoke;
+import io.skerry.cli.admin.TokenShow;
 import io.skerry.cli.admin.UpgradeCommand;
 import io.skerry.cli.admin.UserActFor;
 import io.skerry.cli.admin.UserCommand;
@@ -54,6 +58,7 @@ import io.skerry.cli.admin.UserCreate;
 import io.skerry.cli.admin.UserGroups;
 import io.skerry.cli.admin.UserList;
 import io.skerry.cli.admin.UserRevoke;
+import io.skerry.cli.admin.UserShow;
 import io.skerry.cli.bench.BenchCommand;
 import io.skerry.cli.bench.BenchIo;
 import io.skerry.cli.bench.BenchMeta;
@@ -247,6 +252,7 @@ final class CommandTable {
         handed ->
             new CommandLine(new UserCommand())
                 .addSubcommand("list", new UserList(handed))
+                .addSubcommand("show", new UserShow(handed))
                 .addSubcommand("create", new UserCreate(handed))
                 .addSubcommand("groups", new UserGroups(handed))
                 .addSubcommand("revoke", new UserRevoke(handed))
@@ -256,6 +262,7 @@ final class CommandTable {
         handed ->
             new CommandLine(new GroupCommand())
                 .addSubcommand("list", new GroupList(handed))
+                .addSubcommand("show", new GroupShow(handed))
                 .addSubcommand("create", new GroupCreate(handed)));
     commands.put(
         "token",
@@ -263,6 +270,7 @@ final class CommandTable {
             new CommandLine(new TokenCommand())
                 .addSubcommand("create", new TokenCreate(handed))
                 .addSubcommand("list", new TokenList(handed))
+                .addSubcommand("show", new TokenShow(handed))
                 .addSubcommand("revoke", new TokenRevoke(handed)));
   }
 
@@ -272,6 +280,7 @@ final class CommandTable {
         handed ->
             new CommandLine(new NodeCommand())
                 .addSubcommand("list", new NodeList(handed))
+                .addSubcommand("show", new NodeShow(handed))
                 .addSubcommand("drain", new NodeDrain(handed))
                 .addSubcommand("maintenance", new NodeMaintenance(handed))
                 .addSubcommand("resume", new NodeResume(handed))
@@ -311,6 +320,7 @@ final class CommandTable {
         handed ->
             new CommandLine(new KeyCommand())
                 .addSubcommand("list", new KeyList(handed))
+                .addSubcommand("show", new KeyShow(handed))
                 .addSubcommand("rotate", new KeyRotate(handed))
                 .addSubcommand("add", new KeyAdd(handed))
                 .addSubcommand("drop", new KeyDrop(handed))

@@ -21,6 +21,8 @@ public final class RoleGate implements ServerInterceptor {
   /// The service of Raft traffic, whose methods `metadata.raft.transport` defines by hand.
   public static final String RAFT_SERVICE = "skerry.raft.v1.RaftTransport";
 
+  private static final Set<Role> ADMINS = Set.of(Role.ADMIN);
+
   private static final Set<Role> PEOPLE = Set.of(Role.USER, Role.ADMIN);
 
   /// Workers see of files what a task gives them, and nothing by themselves.
@@ -38,8 +40,8 @@ public final class RoleGate implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
           Map.entry("skerry.rpc.v1.AccessTokenService", PEOPLE),
-          Map.entry("skerry.rpc.v1.BackupService", Set.of(Role.ADMIN)),
-          Map.entry("skerry.rpc.v1.KeyService", Set.of(Role.ADMIN)),
+          Map.entry("skerry.rpc.v1.BackupService", ADMINS),
+          Map.entry("skerry.rpc.v1.KeyService", ADMINS),
           Map.entry("skerry.rpc.v1.TaskService", Set.of(Role.WORKER)),
           Map.entry(
               "skerry.rpc.v1.StorageMembershipService",
@@ -69,14 +71,14 @@ public final class RoleGate implements ServerInterceptor {
           call, ErrorCode.UNAUTHENTICATED, "the certificate of " + caller.name() + " has expired");
     }
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-    if (!ROLES.getOrDefault(service, Set.of()).contains(caller.role())) {
-      return ErrorTrailer.refuse(
-          call,
-          ErrorCode.ROLE_REFUSED,
-          "role "
-              + caller.role().word()
-              + " may not call "
-              + call.getMethodDescriptor().getFullMethodName());
+    Set<Role> allowed = ROLES.getOrDefault(service, Set.of());
+    if (!allowed.contains(caller.role())) {
+      String why =
+          allowed.equals(ADMINS)
+              ? caller.principal() + " is no administrator of this cluster"
+              : "role %s may not call %s"
+                  .formatted(caller.role().word(), call.getMethodDescriptor().getFullMethodName());
+      return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, why);
     }
     Context context =
         Context.current()

@@ -17,6 +17,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,12 +90,14 @@ class P1BackupTest {
 
   /// Answers how many files he had written before.
   private static int backUpBesideAWriter(CliRun cli, Skerry admin, Path backup) throws IOException {
-    List<String> create = List.of("backup", "create", "--keep", "2", backup.toString());
+    List<String> create = List.of("backup", "create", "--json", "--keep", "2", backup.toString());
     int before;
     try (Writers writer = Writers.start(admin.files(), MEANWHILE, 1, PACE)) {
       writer.awaitMore();
       before = writer.written();
-      assertEquals(0, cli.run(create).exitCode());
+      String made = cli.succeed(create.toArray(String[]::new));
+      assertTrue(made.startsWith("{\"id\":1,"), made);
+      assertTrue(made.endsWith("\"bytes\":" + Files.size(backup) + "}"), made);
     }
     assertEquals(1, cli.run(create).exitCode(), "the file is there");
     String listed = cli.run(List.of("backup", "list")).out();

@@ -199,6 +199,8 @@ class P4KeyRotationTest {
         assertThrows(
             SkerryException.class, () -> alice.files().cloneTree("/demo/d", "/demo/clone", false));
     assertEquals(ErrorCode.KEY_DESTROYED, noClone.errorCode(), noClone::getMessage);
+    String again = cli.succeed("key", "erase", "/demo", "--confirm", "demo", "--json");
+    assertTrue(again.startsWith("{\"namespace\":\"demo\",\"backups\":[{\"id\":1,"), again);
     assertEquals(0, cli.run(List.of("key", "rotate", "/demo")).exitCode());
     Contents.write(alice.files(), "/demo/n", content(1));
     assertArrayEquals(content(1), Contents.read(alice.files(), "/demo/n"));

@@ -1,6 +1,7 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,6 +46,9 @@ public final class BackupCreate implements Callable<Integer> {
           "How long what is deleted after the backup is held on the storage nodes for it (30).")
   private int days = 30;
 
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
   private final Shell shell;
 
   public BackupCreate(Shell shell) {
@@ -67,15 +72,19 @@ public final class BackupCreate implements Callable<Integer> {
       throw Failure.of(folder + ": no such directory");
     }
     return AsAdmin.run(
-        shell,
-        cluster -> {
-          BackupStatus backup = cluster.backups().create(target, Duration.ofDays(days));
-          Terminal terminal = shell.terminal();
-          terminal.line(
-              "backup %d: %s, %s"
-                  .formatted(backup.id(), target, Quantity.ofBytes(Files.size(target))));
-          terminal.line(
-              "data that is deleted from now on is held for it until " + backup.expires());
-        });
+        shell, cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
+  }
+
+  private void report(BackupStatus backup, Path target) throws IOException {
+    Terminal terminal = shell.terminal();
+    long bytes = Files.size(target);
+    if (json) {
+      Map<String, Object> object = BackupList.json(backup);
+      object.putAll(Json.object("file", target, "bytes", bytes));
+      terminal.line(Json.text(object));
+      return;
+    }
+    terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.ofBytes(bytes)));
+    terminal.line("data that is deleted from now on is held for it until " + backup.expires());
   }
 }

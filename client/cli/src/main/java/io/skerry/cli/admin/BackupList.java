@@ -8,6 +8,7 @@ import io.skerry.client.BackupStatus;
 import io.skerry.client.ClusterAdmin;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +54,7 @@ public final class BackupList implements Callable<Integer> {
     return backup.complete() ? "complete" : "being read";
   }
 
-  private static Object json(BackupStatus backup) {
+  static Map<String, Object> json(BackupStatus backup) {
     return Json.object(
         "id", backup.id(),
         "taken", backup.taken().toString(),

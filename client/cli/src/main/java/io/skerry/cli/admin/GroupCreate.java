@@ -1,5 +1,6 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.UserGroup;
 import java.io.IOException;
@@ -24,6 +25,9 @@ public final class GroupCreate implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
   private String name = "";
 
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
   private final Shell shell;
 
   public GroupCreate(Shell shell) {
@@ -36,7 +40,8 @@ public final class GroupCreate implements Callable<Integer> {
         shell,
         cluster -> {
           UserGroup group = cluster.createGroup(name, gid);
-          shell.terminal().line("created group " + group.name() + ", gid " + group.gid());
+          String words = "created group " + group.name() + ", gid " + group.gid();
+          shell.terminal().line(json ? Json.text(GroupList.json(group)) : words);
         });
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.client.UserGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,12 +39,16 @@ public final class GroupList implements Callable<Integer> {
     List<Object> array = new ArrayList<>();
     for (UserGroup group : cluster.groups()) {
       table.row(group.name(), group.gid());
-      array.add(Json.object("name", group.name(), "gid", group.gid()));
+      array.add(json(group));
     }
     if (json) {
       shell.terminal().line(Json.text(array));
     } else {
       table.print(shell.terminal());
     }
+  }
+
+  static Map<String, Object> json(UserGroup group) {
+    return Json.object("name", group.name(), "gid", group.gid());
   }
 }

@@ -1,11 +1,13 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.BackupStatus;
 import io.skerry.client.ErasedKeys;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +32,9 @@ public final class KeyErase implements Callable<Integer> {
   @Parameters(paramLabel = "NAMESPACE", description = "Whose files are to be lost for ever.")
   private String namespace = "";
 
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
   private final Shell shell;
 
   public KeyErase(Shell shell) {
@@ -53,6 +58,13 @@ public final class KeyErase implements Callable<Integer> {
 
   private void report(String name, ErasedKeys erased) {
     Terminal terminal = shell.terminal();
+    if (json) {
+      List<?> backups = erased.backups().stream().map(BackupList::json).toList();
+      terminal.line(
+          Json.text(
+              Json.object("namespace", name, "backups", backups, "servers", erased.servers())));
+      return;
+    }
     terminal.line("the key of /" + name + " is destroyed; its files cannot be read any more");
     terminal.line("Copies of it are left, which the master key of their time opens, in");
     for (BackupStatus backup : erased.backups()) {

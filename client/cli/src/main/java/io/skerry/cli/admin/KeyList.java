@@ -48,7 +48,11 @@ public final class KeyList implements Callable<Integer> {
     shell.terminal().line("master key: " + master.name() + ", version " + master.version() + since);
   }
 
-  static String state(KeyStatus key) {
+  static String words(KeyStatus key) {
+    return "/%s: key version %d, %s".formatted(key.namespace(), key.version(), state(key));
+  }
+
+  private static String state(KeyStatus key) {
     return key.erased()
         ? "erased"
         : key.formerVersions() == 0
@@ -56,7 +60,7 @@ public final class KeyList implements Callable<Integer> {
             : "in use, with %d %% of the file keys under it".formatted(key.percent());
   }
 
-  private static Object json(MasterKeyStatus master) {
+  static Object json(MasterKeyStatus master) {
     return Json.object(
         "name", master.name(),
         "version", master.version(),
@@ -73,7 +77,7 @@ public final class KeyList implements Callable<Integer> {
                 .toList());
   }
 
-  private static Object json(KeyStatus key) {
+  static Object json(KeyStatus key) {
     return Json.object(
         "namespace", key.namespace(),
         "version", key.version(),

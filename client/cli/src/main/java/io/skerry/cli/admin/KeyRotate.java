@@ -1,6 +1,7 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.KeyStatus;
@@ -34,6 +35,9 @@ public final class KeyRotate implements Callable<Integer> {
   @Option(names = "--master", description = "The master key, to the newest that was added.")
   private boolean master;
 
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
   private final Shell shell;
 
   public KeyRotate(Shell shell) {
@@ -56,6 +60,10 @@ public final class KeyRotate implements Callable<Integer> {
           "everything is under master key %s, the newest; add one: skerry key add FILE"
               .formatted(now.name()));
     }
+    if (json) {
+      shell.terminal().line(Json.text(KeyList.json(now)));
+      return;
+    }
     shell.terminal().line("everything is under master key " + now.name() + " now");
     shell.terminal().line("then, on every metadata server: skerry --as admin key drop FILE");
   }
@@ -65,11 +73,7 @@ public final class KeyRotate implements Callable<Integer> {
         shell,
         cluster -> {
           KeyStatus key = cluster.keys().rotate(NamespaceShow.find(cluster, namespace).name());
-          shell
-              .terminal()
-              .line(
-                  "/%s: key version %d, %s"
-                      .formatted(key.namespace(), key.version(), KeyList.state(key)));
+          shell.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.words(key));
         });
   }
 }

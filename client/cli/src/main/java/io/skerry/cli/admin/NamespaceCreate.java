@@ -2,6 +2,7 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.NamespaceStatus;
@@ -65,6 +66,9 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
   private final Shell shell;
 
   public NamespaceCreate(Shell shell) {
@@ -94,7 +98,8 @@ public final class NamespaceCreate implements Callable<Integer> {
         shell,
         cluster -> {
           NamespaceStatus made = cluster.createNamespace(spec);
-          shell.terminal().line("created /" + made.name() + ", owner " + made.owner());
+          String words = "created /" + made.name() + ", owner " + made.owner();
+          shell.terminal().line(json ? Json.text(NamespaceList.json(made)) : words);
         });
   }
 

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// Commands about servers.
 @Command(
     name = "node",
-    header = "List the servers of the cluster; drain, remove, and say who votes.",
+    header = "List and show the servers of the cluster; drain, remove, and say who votes.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry node list",

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,19 +58,7 @@ public final class NodeList implements Callable<Integer> {
           size(node.capacityBytes()),
           size(node.freeBytes()),
           node.usedPercent().isEmpty() ? "-" : node.usedPercent().getAsInt() + "%");
-      array.add(
-          Json.object(
-              "id", node.id(),
-              "node", node.name(),
-              "role", node.role(),
-              "site", node.site(),
-              "rack", node.rack(),
-              "address", node.address(),
-              "state", node.state(),
-              "capacityBytes", node.capacityBytes(),
-              "freeBytes", node.freeBytes(),
-              "lastSeenMillisAgo", node.lastSeenAgo().toMillis(),
-              "duty", node.duty()));
+      array.add(json(node));
     }
     if (json) {
       shell.terminal().line(Json.text(array));
@@ -78,11 +67,26 @@ public final class NodeList implements Callable<Integer> {
     }
   }
 
-  private static String known(String text) {
+  static Map<String, Object> json(ClusterDescription.Node node) {
+    return Json.object(
+        "id", node.id(),
+        "node", node.name(),
+        "role", node.role(),
+        "site", node.site(),
+        "rack", node.rack(),
+        "address", node.address(),
+        "state", node.state(),
+        "capacityBytes", node.capacityBytes(),
+        "freeBytes", node.freeBytes(),
+        "lastSeenMillisAgo", node.lastSeenAgo().toMillis(),
+        "duty", node.duty());
+  }
+
+  static String known(String text) {
     return text.isEmpty() ? "-" : text;
   }
 
-  private static String size(long bytes) {
+  static String size(long bytes) {
     return bytes == 0 ? "-" : Quantity.ofBytes(bytes);
   }
 }

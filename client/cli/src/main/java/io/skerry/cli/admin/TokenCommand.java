@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// Commands about tokens to join with and to act by.
 @Command(
     name = "token",
-    header = "Create tokens to join with, and create, list and revoke access tokens.",
+    header = "Create tokens to join with, and create, list, show and revoke access tokens.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin token create user carol",

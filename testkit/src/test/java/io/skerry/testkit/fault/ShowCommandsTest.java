@@ -1,0 +1,102 @@
+package io.skerry.testkit.fault;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What administration commands make, `show` finds; scripts get both as JSON.
+@ExtendWith(SharedCluster.class)
+class ShowCommandsTest {
+  private final CliRun cli;
+
+  ShowCommandsTest(LocalCluster cluster, @TempDir Path home) throws IOException {
+    cli = CliRun.of(cluster, home, List.of("admin", "bob"));
+  }
+
+  private String text(String line) {
+    return cli.succeed(line.split(" ", -1));
+  }
+
+  private JsonNode json(String line) throws IOException {
+    return new ObjectMapper().readTree(text(line + " --json"));
+  }
+
+  @Test
+  void aGroupHasThoseWhoseOwnItIsAndThoseWhoWereAdded() throws IOException {
+    JsonNode group = json("group create shown");
+    assertEquals(group.get("gid"), json("group show shown").get("gid"));
+    assertTrue(text("group show shown").endsWith("none"));
+
+    JsonNode user = json("user create shown-one --groups shown");
+    text("user create shown-two --groups shown,shown-one");
+
+    assertEquals(user, json("user show shown-one"));
+    assertTrue(text("user show shown-one").contains("other groups:  shown\n"));
+    assertTrue(text("group show shown").endsWith("shown-one, shown-two"));
+    assertEquals(
+        "[\"shown-one\",\"shown-two\"]", json("group show shown-one").get("members").toString());
+  }
+
+  @Test
+  void aTokenIsShownToItsUserAndToAdministrators() throws IOException {
+    String id = json("--as bob token create access --note shown").get("id").asText();
+
+    assertEquals("shown", json("--as bob token show " + id).get("note").asText());
+    assertTrue(text("token show " + id + " --user bob").endsWith("shown"));
+    String refusal = refusal("token show " + id);
+    assertFalse(refusal.contains(id), refusal);
+  }
+
+  @Test
+  void aNamespaceAndItsKey() throws IOException {
+    assertEquals(json("namespace create shown"), json("namespace show shown"));
+    Files.writeString(cli.home().resolve("file"), "content");
+    text("put file /shown/file");
+    assertEquals("/shown: key version 1, in use", text("key show shown"));
+
+    assertEquals(2, json("key rotate /shown").get("version").asInt());
+    assertEquals(2, json("key show /shown").get("version").asInt());
+  }
+
+  @Test
+  void serversOfEveryRole() throws IOException {
+    assertEquals("metadata", json("node show m1").get("role").asText());
+    assertTrue(text("node show s1").contains("storage"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "user show nobody-at-all, see: skerry user list",
+    "group show nobody-at-all, see: skerry group list",
+    "node show s99, see: skerry node list",
+    "key show nowhere, no such namespace",
+    "--as bob key show demo, user/bob is no administrator",
+    "--as bob fsck, user/bob is no administrator"
+  })
+  void whatIsNotThereOrNotAllowedIsOneLine(String line, String words) {
+    String refusal = refusal(line);
+
+    assertTrue(refusal.contains(words), refusal);
+  }
+
+  private String refusal(String line) {
+    CliRun.Result result = cli.run(List.of(line.split(" ", -1)));
+    assertEquals(1, result.exitCode(), result::toString);
+    assertEquals(1, result.errorLines().size(), result::toString);
+    return result.err();
+  }
+}
