@@ -1,6 +1,6 @@
 #!/bin/bash
-# tree.sh DIR : unpacks a tree of 5,000 small files (512 to 4,095 bytes, 50 folders) on a mount three times, each looked
-# through twice with `ls -lR` and removed again. Seconds, one line a round.
+# tree.sh DIR [ROUNDS] : unpacks a tree of 5,000 small files (512 to 4,095 bytes, 50 folders) on a mount ROUNDS (3) times, each
+# looked through twice with `ls -lR` and removed again. Seconds, one line a round.
 . "$(dirname "$0")/common.sh"
 M="$1"; [ -d "$M" ] || { sed -n '2,3p' "$0"; exit 2; }
 T="$PEERS_WORK/tree"; A="$PEERS_WORK/tree.tar"
@@ -13,7 +13,7 @@ if [ ! -s "$A" ]; then
   tar cf "$A" -C "$PEERS_WORK" tree && rm -rf "$T"
 fi
 took() { local a; a=$(now_ms); "$@" >/dev/null || return 1; awk -v d=$(($(now_ms) - a)) 'BEGIN{printf " %.2f", d/1000}'; }
-for round in 1 2 3; do
+for round in $(seq "${2:-3}"); do
   mkdir "$M/tree-$round" || exit 1
   echo "tree_unpack_list_list_remove_s$(took tar xf "$A" --no-same-owner -C "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took rm -r "$M/tree-$round")"
 done
