@@ -3,6 +3,7 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Debt;
@@ -73,6 +74,7 @@ import io.skerry.proto.stored.TrashRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -296,7 +298,12 @@ final class RowDecoder {
         r.getCopies(),
         members,
         r.getStripe(),
-        new SiteCopies(r.getSitesList()));
+        new SiteCopies(r.getSitesList()),
+        r.getStripeSitesCount() == 0
+            ? Optional.empty()
+            : BoundCoding.of(
+                new Coding(r.getStripeData(), r.getStripeParity()),
+                new SiteCopies(r.getStripeSitesList())));
   }
 
   private static Row sweep(SweepRow r) {

@@ -305,6 +305,12 @@ final class RowEncoder {
     PlacementGroupRow.Builder row =
         PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.copies());
     row.setStripe(r.stripe()).addAllSites(r.sites().ofCopies());
+    r.bound()
+        .ifPresent(
+            bound ->
+                row.addAllStripeSites(bound.sites().ofCopies())
+                    .setStripeData(bound.coding().data())
+                    .setStripeParity(bound.coding().parity()));
     for (PlacementGroup.Member member : r.members()) {
       row.addNodes(member.node()).addStates(member.state().number()).addSince(member.since());
     }

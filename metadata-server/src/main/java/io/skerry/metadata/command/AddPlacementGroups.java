@@ -12,43 +12,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Adds replica sets or stripes that the planner proposed. Outcome: ids of the new placement
-/// groups.
+/// Adds replica sets that the planner proposed. Outcome: ids of the new placement groups.
 ///
 /// @param memberships node ids of each
-/// @param striped whether each becomes a stripe: a placement group for every node
-/// @param sites that replica sets are bound to
-public record AddPlacementGroups(List<List<Integer>> memberships, boolean striped, SiteCopies sites)
+/// @param sites that they are bound to
+public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sites)
     implements Command {
   public AddPlacementGroups {
     memberships = memberships.stream().map(List::copyOf).toList();
   }
 
   /// Of nodes at any sites.
-  public AddPlacementGroups(List<List<Integer>> memberships, boolean striped) {
-    this(memberships, striped, SiteCopies.ANYWHERE);
-  }
-
-  /// Replica sets.
   public AddPlacementGroups(List<List<Integer>> memberships) {
-    this(memberships, /* striped= */ false);
+    this(memberships, SiteCopies.ANYWHERE);
   }
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    if (!sites.anywhere() && SiteRules.boundTo(state, sites).isEmpty()) {
-      return Outcome.done(); // planned before the sites were changed
+    if (SiteRules.givenUp(state, sites)) {
+      return Outcome.done();
     }
     List<Long> ids = new ArrayList<>();
     for (List<Integer> members : memberships) {
       requireStorageNodes(state, members);
-      if (striped) {
-        addStripe(state, members, ids);
-      } else {
-        int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
-        state.put(new PlacementGroup(id, 1, members).at(sites));
-        ids.add((long) id);
-      }
+      int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
+      state.put(new PlacementGroup(id, 1, members).at(sites));
+      ids.add((long) id);
     }
     if (!ids.isEmpty()) {
       MapVersions.bump(state);
@@ -56,18 +45,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, boolean stripe
     return new Outcome.Done(ids, List.of());
   }
 
-  private static void addStripe(Overlay state, List<Integer> members, List<Long> ids) {
-    int stripe = 0;
-    for (int node : members) {
-      int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
-      stripe = stripe == 0 ? id : stripe;
-      state.put(new PlacementGroup(id, 1, List.of(node)).in(stripe));
-      ids.add((long) id);
-    }
-  }
-
-  private static void requireStorageNodes(Overlay state, List<Integer> members)
-      throws RejectedException {
+  static void requireStorageNodes(Overlay state, List<Integer> members) throws RejectedException {
     boolean fit =
         !members.isEmpty()
             && new TreeSet<>(members).size() == members.size()

@@ -42,6 +42,7 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
         && known.get().copies() == next.copies()
         && known.get().stripe() == next.stripe()
         && known.get().sites().equals(next.sites())
+        && known.get().bound().equals(next.bound())
         && new TreeSet<>(next.nodes()).size() == next.members().size()
         && next.members().stream().allMatch(member -> mayBecome(state, known.get(), member))
         && known.get().members().stream().allMatch(member -> mayGo(next, member));

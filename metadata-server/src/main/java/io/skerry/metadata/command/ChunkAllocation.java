@@ -78,7 +78,11 @@ final class ChunkAllocation {
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
     List<PlacementGroup> stripe =
-        Stripes.choose(state.clusterMap(), coding.fragments(), demand.seed(), demand.avoidNodes());
+        Stripes.choose(
+            state.clusterMap(),
+            Stripes.Kind.of(coding, space.policy().sites()),
+            demand.seed(),
+            demand.avoidNodes());
     if (stripe.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,

@@ -58,8 +58,8 @@ public record CreateNamespace(
       FormatLevels.require(state, FormatLevel.SECOND, "A namespace with sites");
       SiteRules.requireArrived(state, complete.sites());
     }
-    SiteRules.requireNodes(state, complete.sites());
-    SiteRules.requireKept(complete);
+    SiteRules.requireNodes(state, complete.sites(), "copy");
+    SiteRules.requireKept(state, complete);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
     int dataGroup =
         founders.isPresent()

@@ -19,7 +19,7 @@ public record SetCoding(Caller caller, String name, Optional<Namespace.CodingRul
     Permissions.requireSuperuser(caller);
     Namespace changed = Namespaces.named(state, name).withCoding(rule);
     requirePossible(changed.policy());
-    SiteRules.requireKept(changed.policy());
+    SiteRules.requireKept(state, changed.policy());
     return Namespaces.change(state, changed);
   }
 

@@ -22,7 +22,7 @@ public record SetInline(Caller caller, String name, int bytes) implements Comman
     Permissions.requireSuperuser(caller);
     int bytesMax = checked(bytes);
     Namespace changed = Namespaces.named(state, name).withInlineBytes(bytesMax);
-    SiteRules.requireKept(changed.policy());
+    SiteRules.requireKept(state, changed.policy());
     return Namespaces.change(state, changed);
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.Stripes;
@@ -7,6 +8,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 
 /// Drains a storage node, or takes that and its maintenance back. A drain that could never end is
@@ -63,11 +65,12 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
     String site = node.place().site();
     long others = SiteRules.nodesAt(state, site) - (node.takesData() ? 1 : 0);
     for (PlacementGroup group : StorageNodes.groupsOf(state, node.id())) {
-      if (others < group.sites().at(site)) {
+      SiteCopies wanted = group.bound().map(BoundCoding::shares).orElse(group.sites());
+      if (others < wanted.at(site)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            "Node %s cannot be drained: it has contents that are bound to %s; add a node at %s"
-                .formatted(node.name(), group.sites(), site));
+            "Node %s cannot be drained: it has %s that are bound to %s; add a node at %s"
+                .formatted(node.name(), group.striped() ? "fragments" : "contents", wanted, site));
       }
     }
   }

@@ -1,7 +1,9 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -10,8 +12,8 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 
-/// Binds contents to other sites, or to other numbers of copies there; repair then moves them (ADR
-/// 0078). Outcome: the id of the first namespace.
+/// Binds contents to other sites, or to other numbers of copies there; repair then moves them, and
+/// their fragments (ADR 0078, 0143). Outcome: the id of the first namespace.
 ///
 /// @param names all namespaces that have the same sites now: they share placement groups
 /// @param minCopies that a write waits for; 0: as before
@@ -33,7 +35,7 @@ public record SetSites(Caller caller, List<String> names, SiteCopies sites, int 
     Namespace first = Namespaces.named(state, names.getFirst());
     SiteCopies before = first.policy().sites();
     List<Namespace> sharing = sharing(state, before);
-    SiteRules.requireNodes(state, sites);
+    SiteRules.requireNodes(state, sites, "copy");
     if (!sites.equals(before) && !SiteRules.boundTo(state, sites).isEmpty()) {
       throw invalid(
           "Another namespace is bound to "
@@ -47,15 +49,31 @@ public record SetSites(Caller caller, List<String> names, SiteCopies sites, int 
             "A write cannot wait for %d of %d copies: name --min-copies"
                 .formatted(awaited, copies));
       }
-      state.put(namespace.withSites(sites, awaited));
+      Namespace changed = namespace.withSites(sites, awaited);
+      SiteRules.requireKept(state, changed.policy());
+      state.put(changed);
     }
-    for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
-      if (group.sites().equals(before)) {
-        state.put(group.movedTo(sites));
-      }
-    }
+    moveGroups(state, before);
     MapVersions.bump(state);
     return Outcome.done((long) first.id());
+  }
+
+  private void moveGroups(Overlay state, SiteCopies before) throws RejectedException {
+    List<PlacementGroup> groups =
+        state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
+            .filter(group -> group.sitesOfContents().equals(before))
+            .toList();
+    for (BoundCoding old :
+        groups.stream().flatMap(group -> group.bound().stream()).distinct().toList()) {
+      SiteRules.requireNodes(state, new BoundCoding(old.coding(), sites).shares(), "fragment");
+    }
+    groups.stream()
+        .filter(group -> !group.striped())
+        .forEach(group -> state.put(group.movedTo(sites)));
+    for (List<PlacementGroup> stripe : Stripes.of(groups)) {
+      BoundCoding next = new BoundCoding(stripe.getFirst().bound().orElseThrow().coding(), sites);
+      Stripes.movedTo(stripe, next, node -> SiteRules.siteOf(state, node)).forEach(state::put);
+    }
   }
 
   /// Nothing moves that was not named.

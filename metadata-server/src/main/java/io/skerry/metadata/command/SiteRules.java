@@ -1,27 +1,32 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
+import java.util.Optional;
 
 /// What follows when the contents of a namespace are bound to sites (ADR 0071).
 final class SiteRules {
   private SiteRules() {}
 
-  /// Refuses sites that cannot take their copies: most are misspelt.
-  static void requireNodes(Overlay state, SiteCopies sites) throws RejectedException {
+  /// Refuses sites that cannot take their share: most are misspelt.
+  ///
+  /// @param each "copy" or "fragment"
+  static void requireNodes(Overlay state, SiteCopies sites, String each) throws RejectedException {
     for (String site : sites.names()) {
       long there = nodesAt(state, site);
       if (there < sites.at(site)) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT,
-            ("Site %s has %d storage nodes that take data and needs %d, one for each copy; see"
+            ("Site %s has %d storage nodes that take data and needs %d, one for each %s; see"
                     + " skerry node list")
-                .formatted(site, there, sites.at(site)));
+                .formatted(site, there, sites.at(site), each));
       }
     }
   }
@@ -33,11 +38,20 @@ final class SiteRules {
         .toList();
   }
 
+  /// Whether groups for these sites were planned before their namespaces got others.
+  static boolean givenUp(Overlay state, SiteCopies sites) {
+    return !sites.anywhere() && boundTo(state, sites).isEmpty();
+  }
+
+  static String siteOf(Overlay state, int node) {
+    return state.get(Node.key(node)).orElseThrow().place().site();
+  }
+
   /// Refuses sites whose placement groups still write to their former ones.
   static void requireArrived(Overlay state, SiteCopies sites) throws RejectedException {
     boolean arrived =
         state.clusterMap().groups().stream()
-            .filter(group -> group.sites().equals(sites))
+            .filter(group -> group.sitesOfContents().equals(sites))
             .flatMap(group -> group.writers().stream())
             .flatMap(node -> state.get(Node.key(node)).stream())
             .allMatch(node -> sites.allows(node.place().site()));
@@ -55,15 +69,31 @@ final class SiteRules {
         .count();
   }
 
-  /// Refuses ways of keeping contents that would take them to other sites.
-  static void requireKept(Namespace.Policy policy) throws RejectedException {
-    if (!policy.sites().anywhere() && (policy.inlineBytes() > 0 || policy.coding().isPresent())) {
+  /// Refuses ways of keeping contents that would take them to other sites, or lose them with one.
+  static void requireKept(Overlay state, Namespace.Policy policy) throws RejectedException {
+    if (!policy.sites().anywhere() && policy.inlineBytes() > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Contents that are bound to sites (%s) cannot be kept %s: those may lie at any site"
-              .formatted(
-                  policy.sites(),
-                  policy.coding().isPresent() ? "in fragments" : "with the metadata"));
+          ("Contents that are bound to sites (%s) cannot be kept with the metadata: that may lie"
+                  + " at any site")
+              .formatted(policy.sites()));
+    }
+    Optional<BoundCoding> bound =
+        policy.coding().flatMap(rule -> BoundCoding.of(rule.coding(), policy.sites()));
+    if (bound.isPresent()) {
+      FormatLevels.require(state, FormatLevel.SEVENTH, "A namespace with sites and fragments");
+      requireAsSafe(bound.get());
+    }
+  }
+
+  private static void requireAsSafe(BoundCoding bound) throws RejectedException {
+    if (bound.weakerThanCopies()) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Fragments of %s would lie at %s and be lost with one site, unlike copies; give the"
+                  + " namespace a coding with more parity (rs-3-3 at two sites, rs-4-2 at three) or"
+                  + " none: skerry namespace coding")
+              .formatted(bound.coding(), bound.shares()));
     }
   }
 

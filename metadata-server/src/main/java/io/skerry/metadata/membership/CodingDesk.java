@@ -6,9 +6,9 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,14 +39,18 @@ public final class CodingDesk {
   private final Map<ChunkId, Long> leases = new HashMap<>();
 
   /// Until when.
-  private final Map<Coding, Long> noRoom = new HashMap<>();
+  private final Map<Stripes.Kind, Long> noRoom = new HashMap<>();
 
   private final List<ChunkId> droppable = new ArrayList<>();
   private RowRange<Chunk> rest = Chunk.all();
   private long roundEndedMillis;
 
   /// A chunk and how it is to be cut.
-  public record Due(Chunk chunk, Namespace namespace, Namespace.CodingRule rule) {}
+  public record Due(Chunk chunk, Namespace namespace, Namespace.CodingRule rule) {
+    private Stripes.Kind stripes() {
+      return Stripes.Kind.of(rule.coding(), namespace.policy().sites());
+    }
+  }
 
   /// Whether there is something to do. What was found is found again.
   public synchronized boolean waiting(StateReader state, long nowMillis) {
@@ -63,11 +67,11 @@ public final class CodingDesk {
     return due;
   }
 
-  /// There are too few nodes with room for it, and so for all chunks that are to be cut that way:
-  /// these are passed over for a while.
+  /// There are too few nodes with room for it, and so for all chunks that are to be cut that way at
+  /// those sites: these are passed over for a while.
   public synchronized void giveBack(Due due, long nowMillis) {
     leases.remove(due.chunk().id());
-    noRoom.put(due.rule().coding(), nowMillis + NO_ROOM_MILLIS);
+    noRoom.put(due.stripes(), nowMillis + NO_ROOM_MILLIS);
   }
 
   /// Chunks of which copies were kept for backups that have ended, each told once.
@@ -127,9 +131,9 @@ public final class CodingDesk {
     Namespace.CodingRule rule = policy.coding().orElseThrow();
     long age = nowMillis - chunk.bornMillis();
     return age >= TimeUnit.SECONDS.toMillis(rule.afterSeconds())
-            && !noRoom.containsKey(rule.coding())
             && rule.coding().suits(chunk.length(), policy.blockBytes())
         ? Optional.of(new Due(chunk, namespace.get(), rule))
+            .filter(due -> !noRoom.containsKey(due.stripes()))
         : Optional.empty();
   }
 

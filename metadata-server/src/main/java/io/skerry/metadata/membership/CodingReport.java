@@ -1,13 +1,16 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// Whether contents that are to lie in fragments can, and whether these can be read.
@@ -28,14 +31,13 @@ final class CodingReport {
   List<HealthCheck.Problem> problems() {
     List<HealthCheck.Problem> problems = new ArrayList<>();
     for (Namespace namespace : coding) {
-      Coding wanted = namespace.policy().coding().orElseThrow().coding();
-      if (Stripes.asGroups(rows.placementGroups(), wanted.fragments()).isEmpty()) {
-        long nodes = rows.nodes().stream().filter(node -> node.takesData() && node.up()).count();
+      Namespace.Policy policy = namespace.policy();
+      Stripes.Kind kind = Stripes.Kind.of(policy.coding().orElseThrow().coding(), policy.sites());
+      if (Stripes.asGroups(rows.placementGroups(), kind).isEmpty()) {
         problems.add(
             new HealthCheck.Problem(
                 "namespace " + namespace.name(),
-                "old contents are to lie in %d fragments, each on another storage node; %d are up"
-                    .formatted(wanted.fragments(), nodes),
+                tooFewNodes(kind),
                 "they stay in copies, which are as safe and take more room",
                 "add storage nodes, or give it up: skerry namespace coding %s none"
                     .formatted(namespace.name())));
@@ -67,12 +69,43 @@ final class CodingReport {
     return problems;
   }
 
+  private String tooFewNodes(Stripes.Kind kind) {
+    SiteCopies shares = kind.shares();
+    List<Node> up = rows.nodes().stream().filter(node -> node.takesData() && node.up()).toList();
+    String wanted =
+        "old contents are to lie in %d fragments, each on another storage node"
+            .formatted(kind.fragments());
+    if (shares.anywhere()) {
+      return "%s; %d are up".formatted(wanted, up.size());
+    }
+    String there =
+        shares.names().stream()
+            .map(
+                site ->
+                    site + "=" + up.stream().filter(it -> it.place().site().equals(site)).count())
+            .collect(Collectors.joining(","));
+    return "%s, at %s; %s are up".formatted(wanted, shares, there);
+  }
+
+  /// Of fragments that were cut before their namespaces got fewer sites.
+  static List<String> weakened(RootRows rows) {
+    return rows.placementGroups().stream()
+        .flatMap(group -> group.bound().stream())
+        .distinct()
+        .filter(BoundCoding::weakerThanCopies)
+        .map(
+            bound ->
+                ("whatever contents at %s were cut into fragments of %s do not outlive the loss of"
+                        + " a site: write such files anew, or bind them to more sites")
+                    .formatted(bound.sites(), bound.coding()))
+        .toList();
+  }
+
   /// Stripes in which as many fragments are missing as may be.
   private List<Integer> risky() {
     return Stripes.of(rows.placementGroups()).stream()
         .filter(
-            stripe ->
-                stripe.stream().filter(group -> !readable(group)).count() >= parity(stripe.size()))
+            stripe -> stripe.stream().filter(group -> !readable(group)).count() >= parity(stripe))
         .map(stripe -> stripe.get(0).stripe())
         .toList();
   }
@@ -86,11 +119,17 @@ final class CodingReport {
         .anyMatch(member -> rows.node(member.node()).filter(Node::up).isPresent());
   }
 
-  /// Fragments that may be lost in stripes of this size: as few as any namespace says.
-  private int parity(int fragments) {
+  /// Fragments that may be lost in a stripe. Of one that namespaces with any coding of its size may
+  /// share, as few as one of them says.
+  private int parity(List<PlacementGroup> stripe) {
+    Optional<BoundCoding> bound = stripe.getFirst().bound();
+    if (bound.isPresent()) {
+      return bound.get().coding().parity();
+    }
     return coding.stream()
+        .filter(namespace -> namespace.policy().sites().anywhere())
         .map(namespace -> namespace.policy().coding().orElseThrow().coding())
-        .filter(wanted -> wanted.fragments() == fragments)
+        .filter(wanted -> wanted.fragments() == stripe.size())
         .mapToInt(Coding::parity)
         .min()
         .orElse(1);

@@ -1,6 +1,8 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.AddPlacementGroups;
+import io.skerry.metadata.command.AddStripes;
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.SetNodeState;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -13,8 +15,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -75,16 +75,17 @@ public final class NodeMonitor {
     }
     boolean whole = true;
     for (Kind kind : kindsWanted(rows)) {
-      whole &= add(missing(rows, kind), kind.copies());
+      List<PlacementGroup> existing =
+          rows.placementGroups().stream()
+              .filter(pg -> pg.keeps(kind.copies(), kind.sites()))
+              .toList();
+      List<List<Integer>> missing = missing(rows, existing, kind.copies(), kind.sites());
+      whole &= add(missing, new AddPlacementGroups(missing, kind.sites()));
     }
-    for (int fragments : fragmentsWanted(rows)) {
-      List<List<Integer>> missing =
-          PlacementGroupPlanner.plan(
-              rows.nodes(),
-              Stripes.asGroups(rows.placementGroups(), fragments),
-              fragments,
-              rules.placementGroupsPerNode());
-      whole &= add(new AddPlacementGroups(missing, /* striped= */ true), fragments);
+    for (Stripes.Kind kind : stripesWanted(rows)) {
+      List<PlacementGroup> existing = Stripes.asGroups(rows.placementGroups(), kind);
+      List<List<Integer>> missing = missing(rows, existing, kind.fragments(), kind.shares());
+      whole &= add(missing, new AddStripes(missing, kind.bound()));
     }
     if (whole) {
       wholeAtIndex = rows.index();
@@ -92,16 +93,16 @@ public final class NodeMonitor {
   }
 
   /// @return whether none was missing
-  private boolean add(AddPlacementGroups missing, int nodes)
+  private boolean add(List<List<Integer>> missing, Command adding)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (missing.memberships().isEmpty()) {
+    if (missing.isEmpty()) {
       return true;
     }
-    ServiceCommands.submit(root, missing);
+    ServiceCommands.submit(root, adding);
     LOG.atInfo()
-        .addKeyValue("added", missing.memberships().size())
-        .addKeyValue("nodes", nodes)
-        .addKeyValue("striped", missing.striped())
+        .addKeyValue("added", missing.size())
+        .addKeyValue("nodes", missing.getFirst().size())
+        .addKeyValue("striped", adding instanceof AddStripes)
         .log("placement groups added");
     return false;
   }
@@ -121,27 +122,26 @@ public final class NodeMonitor {
   /// What namespaces that share replica sets have in common.
   private record Kind(int copies, SiteCopies sites) {}
 
-  private AddPlacementGroups missing(RootRows rows, Kind kind) {
-    List<PlacementGroup> existing =
-        rows.placementGroups().stream()
-            .filter(pg -> pg.keeps(kind.copies(), kind.sites()))
-            .toList();
-    if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(kind.sites()))) {
-      return new AddPlacementGroups(List.of()); // nodes of a new site get those that move there
+  private List<List<Integer>> missing(
+      RootRows rows, List<PlacementGroup> existing, int nodes, SiteCopies sites) {
+    if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(sites))) {
+      return List.of(); // nodes of a new site get those that move there
     }
-    return new AddPlacementGroups(
-        PlacementGroupPlanner.plan(
-            rows.nodes(), existing, kind.copies(), kind.sites(), rules.placementGroupsPerNode()),
-        /* striped= */ false,
-        kind.sites());
+    return PlacementGroupPlanner.plan(
+        rows.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
   }
 
-  private static SortedSet<Integer> fragmentsWanted(RootRows rows) {
-    SortedSet<Integer> fragments = new TreeSet<>();
-    for (Namespace namespace : rows.namespaces()) {
-      namespace.policy().coding().ifPresent(rule -> fragments.add(rule.coding().fragments()));
-    }
-    return fragments;
+  private static List<Stripes.Kind> stripesWanted(RootRows rows) {
+    return rows.namespaces().stream()
+        .map(Namespace::policy)
+        .flatMap(
+            policy ->
+                policy
+                    .coding()
+                    .map(rule -> Stripes.Kind.of(rule.coding(), policy.sites()))
+                    .stream())
+        .distinct()
+        .toList();
   }
 
   private static Set<Kind> kindsWanted(RootRows rows) {

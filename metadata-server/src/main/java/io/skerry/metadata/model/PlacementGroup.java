@@ -15,8 +15,15 @@ import java.util.stream.Stream;
 /// @param members in the order in which they came, each node once
 /// @param stripe the first group of its stripe; 0: it holds whole chunks
 /// @param sites where its members shall stand; none is added anywhere else
+/// @param bound what its stripe is for, if that is bound to sites: then this group has one of them
 public record PlacementGroup(
-    int id, int epoch, int copies, List<Member> members, int stripe, SiteCopies sites)
+    int id,
+    int epoch,
+    int copies,
+    List<Member> members,
+    int stripe,
+    SiteCopies sites,
+    Optional<BoundCoding> bound)
     implements Row {
   private static final int FIRST_EPOCH = 1;
 
@@ -26,7 +33,7 @@ public record PlacementGroup(
 
   /// One that holds whole chunks.
   public PlacementGroup(int id, int epoch, int copies, List<Member> members) {
-    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE);
+    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE, Optional.empty());
   }
 
   /// A group whose members are all full, as every group begins.
@@ -164,22 +171,34 @@ public record PlacementGroup(
 
   /// The next membership.
   public PlacementGroup changed(List<Member> next) {
-    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites);
+    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites, bound);
   }
 
   /// The same as a part of a stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites);
+    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites, bound);
   }
 
   /// The same, bound to sites.
-  public PlacementGroup at(SiteCopies bound) {
-    return new PlacementGroup(id, epoch, copies, members, stripe, bound);
+  public PlacementGroup at(SiteCopies where) {
+    return new PlacementGroup(id, epoch, copies, members, stripe, where, bound);
+  }
+
+  /// The same as the part of a bound stripe that lies at a site.
+  public PlacementGroup at(String site, BoundCoding ofStripe) {
+    return new PlacementGroup(
+        id, epoch, copies, members, stripe, new SiteCopies(List.of(site)), Optional.of(ofStripe));
   }
 
   /// The next epoch: the same members, which shall stand at other sites.
-  public PlacementGroup movedTo(SiteCopies bound) {
-    return new PlacementGroup(id, epoch + 1, bound.ofCopies().size(), members, stripe, bound);
+  public PlacementGroup movedTo(SiteCopies where) {
+    return new PlacementGroup(
+        id, epoch + 1, where.ofCopies().size(), members, stripe, where, bound);
+  }
+
+  /// The sites of the namespaces whose contents it holds.
+  public SiteCopies sitesOfContents() {
+    return bound.map(BoundCoding::sites).orElse(sites);
   }
 
   /// Whether the full members are just those that its sites want.

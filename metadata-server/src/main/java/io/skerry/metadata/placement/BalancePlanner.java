@@ -314,7 +314,9 @@ public final class BalancePlanner {
   }
 
   private boolean alike(PlacementGroup one, PlacementGroup other) {
-    return stripes.kind(one) == stripes.kind(other) && one.sites().equals(other.sites());
+    return stripes.kind(one) == stripes.kind(other)
+        && one.sites().equals(other.sites())
+        && one.bound().equals(other.bound());
   }
 
   private Optional<PlacementGroup> best(

@@ -1,22 +1,46 @@
 package io.skerry.metadata.placement;
 
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.ClusterMap;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /// Placement groups that hold fragments of the same chunks: no node may be in two of one stripe, or
 /// its loss would cost two fragments.
 public final class Stripes {
   private final SortedMap<Integer, SortedMap<Integer, SortedSet<Integer>>> nodes = new TreeMap<>();
+
+  /// What stripes have in common that stand in for each other.
+  public record Kind(int fragments, Optional<BoundCoding> bound) {
+    /// For the chunks of namespaces with this coding and these sites.
+    public static Kind of(Coding coding, SiteCopies sites) {
+      return new Kind(coding.fragments(), BoundCoding.of(coding, sites));
+    }
+
+    /// How many fragments lie at which sites.
+    public SiteCopies shares() {
+      return bound.map(BoundCoding::shares).orElse(SiteCopies.ANYWHERE);
+    }
+
+    private boolean has(List<PlacementGroup> stripe) {
+      return stripe.size() == fragments && stripe.getFirst().bound().equals(bound);
+    }
+  }
 
   Stripes(List<PlacementGroup> groups) {
     for (PlacementGroup group : groups) {
@@ -76,21 +100,45 @@ public final class Stripes {
     return stripes.values();
   }
 
-  /// Every stripe of this many fragments as one group, so that more are planned beside them.
-  public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, int fragments) {
-    return of(groups).stream()
-        .filter(stripe -> stripe.size() == fragments)
-        .map(stripe -> asGroup(stripe, fragments))
-        .toList();
+  /// Every stripe of a kind as one group, so that more are planned beside them.
+  public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, Kind kind) {
+    SiteCopies shares = kind.shares();
+    return of(groups).stream().filter(kind::has).map(stripe -> asGroup(stripe).at(shares)).toList();
   }
 
-  private static PlacementGroup asGroup(List<PlacementGroup> stripe, int fragments) {
+  private static PlacementGroup asGroup(List<PlacementGroup> stripe) {
     List<PlacementGroup.Member> members =
         stripe.stream()
             .flatMap(group -> group.members().stream())
             .filter(member -> member.state() != PlacementGroup.State.SURPLUS)
             .toList();
-    return new PlacementGroup(stripe.get(0).stripe(), 1, fragments, members);
+    return new PlacementGroup(stripe.get(0).stripe(), 1, stripe.size(), members);
+  }
+
+  /// The next epochs of a stripe's groups when its contents are bound to other sites. A fragment
+  /// stays where it is, or is being copied to, while that site's share lasts. So as few move as can
+  /// be, and none waits for a node that another one leaves only after it.
+  ///
+  /// @param site of a node
+  public static List<PlacementGroup> movedTo(
+      List<PlacementGroup> stripe, BoundCoding next, IntFunction<String> site) {
+    List<String> free = new ArrayList<>(next.shares().ofCopies());
+    SortedMap<Integer, PlacementGroup> moved = new TreeMap<>();
+    List<Function<PlacementGroup, Stream<String>>> wishes =
+        List.of(
+            group -> group.full().stream().map(site::apply),
+            group -> group.holders().stream().map(site::apply),
+            group -> free.stream());
+    for (Function<PlacementGroup, Stream<String>> wish : wishes) {
+      for (PlacementGroup group : stripe) {
+        Optional<String> place = wish.apply(group).filter(free::contains).findFirst();
+        if (place.isPresent() && !moved.containsKey(group.id())) {
+          free.remove(place.get());
+          moved.put(group.id(), group.changed(group.members()).at(place.get(), next));
+        }
+      }
+    }
+    return List.copyOf(moved.values());
   }
 
   /// A stripe for one chunk, by the seed of those that can take one now: each of its groups has one
@@ -98,7 +146,7 @@ public final class Stripes {
   ///
   /// @return its groups; none if there is no such stripe
   public static List<PlacementGroup> choose(
-      ClusterMap map, int fragments, long seed, List<Integer> avoidNodes) {
+      ClusterMap map, Kind kind, long seed, List<Integer> avoidNodes) {
     Set<Integer> usable = new TreeSet<>();
     for (Node node : map.nodes()) {
       if (node.takesData() && node.up() && !node.space().full()) {
@@ -107,15 +155,15 @@ public final class Stripes {
     }
     Set<Integer> best = new TreeSet<>(usable);
     avoidNodes.forEach(best::remove);
-    return Placement.pick(candidates(map, fragments, best), seed)
-        .or(() -> Placement.pick(candidates(map, fragments, usable), seed))
+    return Placement.pick(candidates(map, kind, best), seed)
+        .or(() -> Placement.pick(candidates(map, kind, usable), seed))
         .orElse(List.of());
   }
 
   private static List<List<PlacementGroup>> candidates(
-      ClusterMap map, int fragments, Set<Integer> usable) {
+      ClusterMap map, Kind kind, Set<Integer> usable) {
     return of(map.groups()).stream()
-        .filter(stripe -> stripe.size() == fragments)
+        .filter(kind::has)
         .filter(stripe -> stripe.stream().allMatch(group -> atRest(group, usable)))
         .toList();
   }

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupHolds;
+import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
@@ -303,6 +304,9 @@ public final class SampleRows {
           MOVING,
           new PlacementGroup(24, 1, List.of(5)).in(23),
           new PlacementGroup(25, 1, List.of(4, 5, 6)).at(SiteCopies.parse("a=2,b=1")),
+          new PlacementGroup(27, 1, List.of(5))
+              .in(26)
+              .at("b", new BoundCoding(new Coding(2, 3), SiteCopies.parse("a=2,b=1"))),
           DRAINED,
           SWEEP,
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),

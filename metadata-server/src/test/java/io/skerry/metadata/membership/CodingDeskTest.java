@@ -11,6 +11,7 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -98,5 +99,19 @@ class CodingDeskTest {
 
     assertEquals(Optional.empty(), take(now + 2_000));
     assertEquals(Optional.of(FIRST), take(now + AGE));
+  }
+
+  @Test
+  void aSiteWithoutRoomHoldsUpNoOtherNamespace() {
+    write(FIRST, LENGTH);
+    code(Optional.of(new Namespace.CodingRule(new Coding(6, 3), AGE / 1_000)));
+    long now = BORN + 2 * AGE;
+    CodingDesk.Due due = desk.take(store, now).orElseThrow();
+    Namespace bound = due.namespace().withSites(SiteCopies.parse("a=3"), 2);
+
+    desk.giveBack(new CodingDesk.Due(due.chunk(), bound, due.rule()), now);
+
+    write(SECOND, LENGTH);
+    assertEquals(Optional.of(SECOND), take(now));
   }
 }

@@ -9,7 +9,6 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -333,7 +332,7 @@ class RepairPlannerTest {
     for (int id = 10; id < 10 + 2 * RepairPlanner.FILLING_PER_NODE_MAX; id++) {
       List<Member> members =
           group(1, id % 2 == 0 ? "3:leaving 4:filling" : "3:leaving 2:filling").members();
-      groups.add(new PlacementGroup(id, 1, 1, members, id - id % 2, SiteCopies.ANYWHERE));
+      groups.add(new PlacementGroup(id, 1, 1, members).in(id - id % 2));
     }
     assertEquals(
         List.of("1 2 3:leaving 4:filling"),

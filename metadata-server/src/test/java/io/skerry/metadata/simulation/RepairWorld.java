@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.AddPlacementGroups;
+import io.skerry.metadata.command.AddStripes;
 import io.skerry.metadata.command.AdoptRoot;
 import io.skerry.metadata.command.Batch;
 import io.skerry.metadata.command.Caller;
@@ -89,7 +90,7 @@ final class RepairWorld {
     rot = new RepairRot(random, data, disks, files);
     beats = new RepairBeats(random, data, disks, files);
     checks = new RepairChecks(root, data, disks, files);
-    atRoot(new AddPlacementGroups(List.of(List.of(1, 2, 3)), /* striped= */ true));
+    atRoot(new AddStripes(List.of(List.of(1, 2, 3)), Optional.empty()));
     adopt();
   }
 
@@ -274,8 +275,9 @@ final class RepairWorld {
             nodes, groups.stream().filter(group -> !group.striped()).toList(), COPIES, 2);
     atRoot(new AddPlacementGroups(more));
     List<List<Integer>> stripes =
-        PlacementGroupPlanner.plan(nodes, Stripes.asGroups(groups, COPIES), COPIES, 1);
-    atRoot(new AddPlacementGroups(stripes, /* striped= */ true));
+        PlacementGroupPlanner.plan(
+            nodes, Stripes.asGroups(groups, new Stripes.Kind(COPIES, Optional.empty())), COPIES, 1);
+    atRoot(new AddStripes(stripes, Optional.empty()));
   }
 
   private void plan() {

@@ -22,8 +22,11 @@ public final class FormatLevel {
   /// Commits of chunks whose bytes belong to several places of a file.
   public static final int SIXTH = 6;
 
+  /// Fragments of contents that are bound to sites.
+  public static final int SEVENTH = 7;
+
   /// The highest that this version has.
-  public static final int NEWEST = SIXTH;
+  public static final int NEWEST = SEVENTH;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 

@@ -10,7 +10,6 @@ import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -101,7 +100,6 @@ class BoundNamespaceTest {
     assertRefused("Site b has 1 storage nodes", () -> admin.createNamespace(other));
     assertRefused("3 copies together", () -> admin.createNamespace(other.withCopies(2, 1)));
     assertRefused("with the metadata", () -> admin.setInline("here", 4_096));
-    assertRefused("in fragments", () -> admin.setCoding("here", new Coding(4, 2), Duration.ZERO));
     assertRefused("add a node at a", () -> admin.drainNode("s1"));
   }
 
