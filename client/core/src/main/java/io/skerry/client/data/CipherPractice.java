@@ -9,9 +9,9 @@ import javax.crypto.spec.SecretKeySpec;
 
 /// Lets Java find its fast code for AES-GCM early. That stands in for calls of methods that were
 /// compiled to the end, and those are compiled after some thousand calls, more while the compiler
-/// is busy: with blocks of 64 KiB after hundreds of megabytes at a twentieth of the speed. They are
-/// thrown away again when a block of another kind comes. So whenever blocks are slow the methods
-/// are called thousands of times with tiny messages, which takes some 50 ms.
+/// is busy: after thousands of small files, or hundreds of megabytes of large ones, at a twentieth
+/// of the speed. They are thrown away again when a block of another kind comes. So whenever blocks
+/// are slow the methods are called thousands of times with tiny messages, which takes some 50 ms.
 final class CipherPractice {
   /// Slow bytes that take as long by themselves; who moves no more loses nothing.
   static final int SLOW_BYTES = 2 << 20;
@@ -20,7 +20,10 @@ final class CipherPractice {
   static final int ROUNDS_MAX = 20;
 
   /// The time of a smaller block is that of its preparation.
-  private static final int JUDGED_BYTES_MIN = 16 << 10;
+  private static final int JUDGED_BYTES_MIN = 2 << 10;
+
+  /// What a block of any size may take beside its bytes while its callers are young.
+  private static final long PREPARATION_NANOS = 20_000;
 
   /// Fast code takes less than one, slow code more than ten.
   private static final int SLOW_NANOS_PER_BYTE = 6;
@@ -49,7 +52,7 @@ final class CipherPractice {
     if (bytes < JUDGED_BYTES_MIN || rounds.get() >= ROUNDS_MAX) {
       return false;
     }
-    if (nanos < (long) SLOW_NANOS_PER_BYTE * bytes) {
+    if (nanos < PREPARATION_NANOS + (long) SLOW_NANOS_PER_BYTE * bytes) {
       slowBytes.set(0); // single ones are slow because their thread had to wait
       return false;
     }

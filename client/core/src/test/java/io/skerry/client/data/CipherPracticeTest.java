@@ -28,6 +28,15 @@ class CipherPracticeTest {
   }
 
   @Test
+  void smallFilesCountOnceTheirBytesAreSlowAndNotJustTheirPreparation() {
+    CipherPractice practice = new CipherPractice(Cipher.ENCRYPT_MODE);
+    int small = 4 << 10;
+
+    assertEquals(0, rounds(practice, 10_000, small, FAST));
+    assertEquals(1, rounds(practice, CipherPractice.SLOW_BYTES / small, small, SLOW / 16));
+  }
+
+  @Test
   void itGivesUpWhereNothingHelps() {
     CipherPractice practice = new CipherPractice(Cipher.ENCRYPT_MODE);
 
