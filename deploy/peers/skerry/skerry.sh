@@ -46,7 +46,7 @@ case "$1" in
   uri) uri;;
   pids) pids;;
   base) [ $DOOR = mount ] && echo "$M/bench" || echo /demo/bench;;
-  wrap) :;;
+  wrap) echo "env SKERRY_DIR=$SKERRY_DIR";;  # where clients find the cluster
   cli) shift; skerry "$@";;
   clitime) for i in 1 2 3 4 5; do a=$(now_ms); if [ $DOOR = mount ]; then ls -l "$M" >/dev/null; else skerry ls /demo >/dev/null; fi; echo "cli_ls_s $(awk -v d=$(( $(now_ms)-a )) 'BEGIN{printf "%.3f", d/1000}')"; done;;
   idle) pids >/dev/null; echo "idle_cpu_pct_of_one_core $(idle_cpu "$D/pids" "${2:-20}")"; set -- $(rss_cpu "$D/pids"); echo "rss_mib $1 sum_of_peaks_mib $2";;
