@@ -280,7 +280,7 @@ final class RowDecoder {
 
   private static Row placementGroup(PlacementGroupRow r) {
     if (r.getCopies() == 0) {
-      // Written before members had states.
+      // Dissolved, or written before members had states.
       return new PlacementGroup(r.getId(), r.getEpoch(), r.getNodesList());
     }
     if (r.getStatesCount() != r.getNodesCount() || r.getSinceCount() != r.getNodesCount()) {
@@ -303,7 +303,8 @@ final class RowDecoder {
             ? Optional.empty()
             : BoundCoding.of(
                 new Coding(r.getStripeData(), r.getStripeParity()),
-                new SiteCopies(r.getStripeSitesList())));
+                new SiteCopies(r.getStripeSitesList())),
+        r.getClosed());
   }
 
   private static Row sweep(SweepRow r) {

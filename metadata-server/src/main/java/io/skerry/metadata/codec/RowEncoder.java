@@ -304,7 +304,7 @@ final class RowEncoder {
   private static MessageLite placementGroup(PlacementGroup r) {
     PlacementGroupRow.Builder row =
         PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.copies());
-    row.setStripe(r.stripe()).addAllSites(r.sites().ofCopies());
+    row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().ofCopies());
     r.bound()
         .ifPresent(
             bound ->

@@ -99,8 +99,9 @@ public record CodeChunk(
     CommitCheck.Verified kept =
         new CommitCheck(state, incarnation, ALONE)
             .verify(allocation, new NewChunk(0, receipt.chunk(), length, List.of(receipt)));
-    if (!kept.missing().isEmpty()) {
-      // It moves just now. Another try costs less than to track who copies it.
+    if (kept.group().closed() || !kept.missing().isEmpty()) {
+      // It is to be dissolved, or moves just now: another try costs less than to track who copies
+      // it.
       throw new RejectedException(ErrorCode.STALE_EPOCH, "The stripe has changed");
     }
     state.delete(allocation.key());

@@ -55,7 +55,8 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
           && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            "Node %s cannot be drained: %d fragments need as many others, there are %d; add one"
+            ("Node %s cannot be drained: %d fragments need as many others, there are %d; add one,"
+                    + " or end that coding and write its files anew")
                 .formatted(node.name(), stripe.size(), others));
       }
     }

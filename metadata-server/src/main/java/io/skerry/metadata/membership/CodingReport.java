@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Whether contents that are to lie in fragments can, and whether these can be read.
 final class CodingReport {
@@ -58,11 +59,7 @@ final class CodingReport {
       problems.add(
           new HealthCheck.Problem(
               "placement groups",
-              "at risk, no more fragments may be lost: "
-                  + risky.stream()
-                      .limit(NAMED_MAX)
-                      .map(stripe -> "stripe of pg/" + stripe)
-                      .collect(Collectors.joining(", ")),
+              "at risk, no more fragments may be lost: " + named(risky),
               "what is missing is made of the other fragments, where there are nodes for it",
               "start the storage nodes that are down: skerry node list"));
     }
@@ -87,27 +84,55 @@ final class CodingReport {
     return "%s, at %s; %s are up".formatted(wanted, shares, there);
   }
 
-  /// Of fragments that were cut before their namespaces got fewer sites.
-  static List<String> weakened(RootRows rows) {
-    return rows.placementGroups().stream()
-        .flatMap(group -> group.bound().stream())
-        .distinct()
-        .filter(BoundCoding::weakerThanCopies)
-        .map(
-            bound ->
-                ("whatever contents at %s were cut into fragments of %s do not outlive the loss of"
-                        + " a site: write such files anew, or bind them to more sites")
-                    .formatted(bound.sites(), bound.coding()))
-        .toList();
+  /// What an operator should know of fragments, though nothing is wrong.
+  List<String> activities() {
+    List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(rows.placementGroups()));
+    List<String> lines = new ArrayList<>();
+    List<Integer> closed = ids(stripes.stream().filter(stripe -> stripe.getFirst().closed()));
+    if (!closed.isEmpty()) {
+      lines.add(
+          ("%d stripes are of a coding that no namespace has now, and are dissolved when their"
+                  + " fragments are deleted: %s")
+              .formatted(closed.size(), named(closed)));
+    }
+    List<Integer> weak = ids(stripes.stream().filter(this::lostWithOneOfItsSites));
+    if (!weak.isEmpty()) {
+      lines.add(
+          ("the fragments in %d stripes may not outlive the loss of one of their sites, which takes"
+                  + " more sites or more parity (rs-3-3 at two, rs-4-2 at three): %s")
+              .formatted(weak.size(), named(weak)));
+    }
+    return lines;
+  }
+
+  private boolean lostWithOneOfItsSites(List<PlacementGroup> stripe) {
+    if (stripe.getFirst().closed() && stripe.getFirst().bound().isEmpty()) {
+      return false; // nobody says any more how much of it is parity
+    }
+    SiteCopies there =
+        rows.sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
+    int parity = parity(stripe);
+    return there.names().size() > 1 && there.names().stream().anyMatch(it -> there.at(it) > parity);
+  }
+
+  private static List<Integer> ids(Stream<List<PlacementGroup>> stripes) {
+    return stripes.map(stripe -> stripe.getFirst().stripe()).toList();
+  }
+
+  private static String named(List<Integer> stripes) {
+    return stripes.stream()
+        .limit(NAMED_MAX)
+        .map(stripe -> "stripe of pg/" + stripe)
+        .collect(Collectors.joining(", "));
   }
 
   /// Stripes in which as many fragments are missing as may be.
   private List<Integer> risky() {
-    return Stripes.of(rows.placementGroups()).stream()
-        .filter(
-            stripe -> stripe.stream().filter(group -> !readable(group)).count() >= parity(stripe))
-        .map(stripe -> stripe.get(0).stripe())
-        .toList();
+    return ids(
+        Stripes.of(rows.placementGroups()).stream()
+            .filter(
+                stripe ->
+                    stripe.stream().filter(group -> !readable(group)).count() >= parity(stripe)));
   }
 
   private boolean readable(PlacementGroup group) {

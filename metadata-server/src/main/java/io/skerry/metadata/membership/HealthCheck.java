@@ -117,7 +117,7 @@ public final class HealthCheck {
                 repair.movement().stream(),
                 repair.awaited().stream(),
                 RepairReport.crowding(rows).stream(),
-                CodingReport.weakened(rows).stream(),
+                new CodingReport(rows).activities().stream(),
                 held.stream(),
                 compaction.activity().stream(),
                 NamespaceWork.of(rows, groups.data(), clock.instant()).activities().stream(),

@@ -51,6 +51,7 @@ public final class LeaderDuties {
     housekeeping.every(SECOND, "node leases", monitor::expire);
     housekeeping.every(HALF_SECOND, "placement", monitor::plan);
     housekeeping.every(HALF_SECOND, "repair", repair::repair);
+    housekeeping.every(SECOND, "stripes", new StripeMonitor(groups, directory)::step);
     follow(groups.root(), housekeeping.onNews("metadata servers", peers::step));
     material.ifPresent(
         found ->

@@ -82,7 +82,7 @@ public final class NodeMonitor {
       List<List<Integer>> missing = missing(rows, existing, kind.copies(), kind.sites());
       whole &= add(missing, new AddPlacementGroups(missing, kind.sites()));
     }
-    for (Stripes.Kind kind : stripesWanted(rows)) {
+    for (Stripes.Kind kind : Stripes.wanted(rows.namespaces())) {
       List<PlacementGroup> existing = Stripes.asGroups(rows.placementGroups(), kind);
       List<List<Integer>> missing = missing(rows, existing, kind.fragments(), kind.shares());
       whole &= add(missing, new AddStripes(missing, kind.bound()));
@@ -129,19 +129,6 @@ public final class NodeMonitor {
     }
     return PlacementGroupPlanner.plan(
         rows.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
-  }
-
-  private static List<Stripes.Kind> stripesWanted(RootRows rows) {
-    return rows.namespaces().stream()
-        .map(Namespace::policy)
-        .flatMap(
-            policy ->
-                policy
-                    .coding()
-                    .map(rule -> Stripes.Kind.of(rule.coding(), policy.sites()))
-                    .stream())
-        .distinct()
-        .toList();
   }
 
   private static Set<Kind> kindsWanted(RootRows rows) {

@@ -20,9 +20,11 @@ import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What the data groups, as applied here, say of members that come or go. What is true here of a
@@ -110,6 +112,19 @@ public final class RepairFacts {
   private static boolean deleting(StateReader state, int node, int pg) {
     return rows(state, Garbage.all(), Garbage::key)
         .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
+  }
+
+  /// Whether every data group has a placement group as it is.
+  boolean adopted(PlacementGroup group) {
+    return groups.stream().allMatch(state -> state.get(group.key()).equals(Optional.of(group)));
+  }
+
+  /// Placement groups with chunks that are gone and not yet deleted: somebody may still read them.
+  Set<Integer> withGarbage() {
+    return groups.stream()
+        .flatMap(state -> rows(state, Garbage.all(), Garbage::key))
+        .map(Garbage::pg)
+        .collect(Collectors.toSet());
   }
 
   /// Whether somebody may still commit what was written to a group before it was as it is now.

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// @param stripe the first group of its stripe; 0: it holds whole chunks
 /// @param sites where its members shall stand; none is added anywhere else
 /// @param bound what its stripe is for, if that is bound to sites: then this group has one of them
+/// @param closed no namespace has the coding of its stripe, and no fragment is committed to it
 public record PlacementGroup(
     int id,
     int epoch,
@@ -23,7 +24,8 @@ public record PlacementGroup(
     List<Member> members,
     int stripe,
     SiteCopies sites,
-    Optional<BoundCoding> bound)
+    Optional<BoundCoding> bound,
+    boolean closed)
     implements Row {
   private static final int FIRST_EPOCH = 1;
 
@@ -33,7 +35,7 @@ public record PlacementGroup(
 
   /// One that holds whole chunks.
   public PlacementGroup(int id, int epoch, int copies, List<Member> members) {
-    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE, Optional.empty());
+    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE, Optional.empty(), false);
   }
 
   /// A group whose members are all full, as every group begins.
@@ -171,29 +173,51 @@ public record PlacementGroup(
 
   /// The next membership.
   public PlacementGroup changed(List<Member> next) {
-    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites, bound);
+    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites, bound, closed);
   }
 
   /// The same as a part of a stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites, bound);
+    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites, bound, closed);
   }
 
   /// The same, bound to sites.
   public PlacementGroup at(SiteCopies where) {
-    return new PlacementGroup(id, epoch, copies, members, stripe, where, bound);
+    return new PlacementGroup(id, epoch, copies, members, stripe, where, bound, closed);
   }
 
   /// The same as the part of a bound stripe that lies at a site.
   public PlacementGroup at(String site, BoundCoding ofStripe) {
     return new PlacementGroup(
-        id, epoch, copies, members, stripe, new SiteCopies(List.of(site)), Optional.of(ofStripe));
+        id,
+        epoch,
+        copies,
+        members,
+        stripe,
+        new SiteCopies(List.of(site)),
+        Optional.of(ofStripe),
+        closed);
   }
 
   /// The next epoch: the same members, which shall stand at other sites.
   public PlacementGroup movedTo(SiteCopies where) {
     return new PlacementGroup(
-        id, epoch + 1, where.ofCopies().size(), members, stripe, where, bound);
+        id, epoch + 1, where.ofCopies().size(), members, stripe, where, bound, closed);
+  }
+
+  /// The next epoch, in which it is closed or open.
+  public PlacementGroup withClosed(boolean now) {
+    return new PlacementGroup(id, epoch + 1, copies, members, stripe, sites, bound, now);
+  }
+
+  /// The last epoch: of no stripe, without members and wanting none. The row stays because data
+  /// groups adopt rows, and not their absence.
+  public PlacementGroup asDissolved() {
+    return new PlacementGroup(id, epoch + 1, List.of());
+  }
+
+  public boolean dissolved() {
+    return copies == 0;
   }
 
   /// The sites of the namespaces whose contents it holds.

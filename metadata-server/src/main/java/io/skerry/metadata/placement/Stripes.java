@@ -1,6 +1,7 @@
 package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.BoundCoding;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.ClusterMap;
@@ -37,8 +38,13 @@ public final class Stripes {
       return bound.map(BoundCoding::shares).orElse(SiteCopies.ANYWHERE);
     }
 
+    /// Of the groups of one stripe.
+    public static Kind of(List<PlacementGroup> stripe) {
+      return new Kind(stripe.size(), stripe.getFirst().bound());
+    }
+
     private boolean has(List<PlacementGroup> stripe) {
-      return stripe.size() == fragments && stripe.getFirst().bound().equals(bound);
+      return equals(of(stripe));
     }
   }
 
@@ -100,6 +106,28 @@ public final class Stripes {
     return stripes.values();
   }
 
+  /// The kinds that namespaces cut their chunks for, each once.
+  public static List<Kind> wanted(List<Namespace> namespaces) {
+    return namespaces.stream()
+        .filter(namespace -> !namespace.erased())
+        .map(Namespace::policy)
+        .flatMap(
+            policy -> policy.coding().map(rule -> Kind.of(rule.coding(), policy.sites())).stream())
+        .distinct()
+        .toList();
+  }
+
+  /// The next epochs of groups whose stripes are open and not wanted, or closed and wanted again.
+  public static List<PlacementGroup> reviewed(
+      List<PlacementGroup> groups, List<Namespace> namespaces) {
+    List<Kind> wanted = wanted(namespaces);
+    return of(groups).stream()
+        .filter(stripe -> stripe.getFirst().closed() == wanted.contains(Kind.of(stripe)))
+        .flatMap(List::stream)
+        .map(group -> group.withClosed(!group.closed()))
+        .toList();
+  }
+
   /// Every stripe of a kind as one group, so that more are planned beside them.
   public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, Kind kind) {
     SiteCopies shares = kind.shares();
@@ -141,8 +169,9 @@ public final class Stripes {
     return List.copyOf(moved.values());
   }
 
-  /// A stripe for one chunk, by the seed of those that can take one now: each of its groups has one
-  /// member, which is up and has space. Nodes are avoided only if there is a stripe without them.
+  /// A stripe for one chunk, by the seed of those that can take one now: it is open, and each of
+  /// its groups has one member, which is up and has space. Nodes are avoided only if there is a
+  /// stripe without them.
   ///
   /// @return its groups; none if there is no such stripe
   public static List<PlacementGroup> choose(
@@ -169,7 +198,8 @@ public final class Stripes {
   }
 
   private static boolean atRest(PlacementGroup group, Set<Integer> usable) {
-    return group.full().size() == 1
+    return !group.closed()
+        && group.full().size() == 1
         && group.writers().size() == 1
         && usable.contains(group.full().get(0));
   }

@@ -57,7 +57,9 @@ final class ClusterReplies {
         .voters()
         .forEach(voter -> reply.addNodes(node(voter, duty(voter.peer(), replicas, rows))));
     rows.nodes().forEach(node -> reply.addNodes(node(node, ledger)));
-    rows.placementGroups().forEach(group -> reply.addPlacementGroups(placementGroup(group)));
+    rows.placementGroups().stream()
+        .filter(group -> !group.dissolved())
+        .forEach(group -> reply.addPlacementGroups(placementGroup(group)));
     return reply.build();
   }
 

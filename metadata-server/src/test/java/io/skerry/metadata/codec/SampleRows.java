@@ -307,6 +307,8 @@ public final class SampleRows {
           new PlacementGroup(27, 1, List.of(5))
               .in(26)
               .at("b", new BoundCoding(new Coding(2, 3), SiteCopies.parse("a=2,b=1"))),
+          new PlacementGroup(28, 1, List.of(5)).in(28).withClosed(true),
+          new PlacementGroup(29, 1, List.of(5)).in(28).asDissolved(),
           DRAINED,
           SWEEP,
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),

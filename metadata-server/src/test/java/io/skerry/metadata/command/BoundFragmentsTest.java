@@ -23,8 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// What commands do with the fragments of namespaces that are bound to sites (ADR 0143). Nodes 2, 4
-/// and 6 stand at site a, nodes 1, 3 and 5 at b, node 7 at c.
+/// What commands do with the fragments of namespaces that are bound to sites (ADR 0143), and with
+/// stripes that are not wanted (ADR 0144). Nodes 2, 4 and 6 stand at site a, nodes 1, 3 and 5 at b,
+/// node 7 at c.
 class BoundFragmentsTest {
   private static final Coding CODING = new Coding(2, 1);
   private static final SiteCopies HERE = SiteCopies.parse("a=2");
@@ -123,9 +124,36 @@ class BoundFragmentsTest {
   }
 
   @Test
+  void onlyAStripeThatWasClosedAllTheTimeIsDissolved() throws RejectedException {
+    run(new DissolveStripes(stripes()));
+    assertEquals(2, stripes().size(), "open");
+    run(new ReviewStripes());
+    assertEquals(List.of(), chosen(HERE, 0));
+    List<List<PlacementGroup>> counted = stripes();
+
+    code(Optional.of(CODING));
+    run(new ReviewStripes());
+    assertEquals(AT_A, chosen(HERE, 0));
+    code(Optional.empty());
+    run(new ReviewStripes());
+    run(new DissolveStripes(counted));
+    assertEquals(List.of("a=1"), sitesOfFragments());
+
+    run(new DissolveStripes(stripes()));
+    assertEquals(List.of(), sitesOfFragments());
+    run(new SetNodeDuty(6, Node.Duty.DRAINING));
+    move("demo", "c=1");
+  }
+
+  private List<List<PlacementGroup>> stripes() {
+    return List.copyOf(Stripes.of(state.scan(PlacementGroup.all(), Integer.MAX_VALUE)));
+  }
+
+  @Test
   void itWaitsForItsFormatLevel() {
     state.put(new ClusterIdentity("test", Scene.INCARNATION, FormatLevel.SIXTH, 1));
 
     assertRefused("format level 7", () -> code(Optional.of(CODING)));
+    assertRefused("format level 7", () -> run(new ReviewStripes()));
   }
 }

@@ -86,6 +86,15 @@ class CodeChunkTest {
     assertEquals(List.of(), deletes(2), "a fragment is damaged");
   }
 
+  @Test
+  void aStripeThatWasClosedMeanwhileTakesNoFragments() {
+    List<ChunkId> fragments = places();
+    Command commit = scene.coded(WORKER, worker, chunk, CODING, fragments);
+    scene.done(new ReviewStripes());
+
+    scene.rejected(ErrorCode.STALE_EPOCH, commit);
+  }
+
   private void change(Change change) {
     scene.store().commit(scene.store().appliedIndex() + 1, List.of(change));
   }

@@ -22,7 +22,7 @@ public final class FormatLevel {
   /// Commits of chunks whose bytes belong to several places of a file.
   public static final int SIXTH = 6;
 
-  /// Fragments of contents that are bound to sites.
+  /// Fragments of contents that are bound to sites, stripes that are closed and dissolved.
   public static final int SEVENTH = 7;
 
   /// The highest that this version has.

@@ -3,11 +3,13 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.SkerryException;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Fragments of a namespace that is bound to sites lie only there, outlive the loss of one, and
-/// follow when the sites change. Nodes s1 to s4 stand at the sites a to d.
+/// follow when the sites change. Their stripes end with them. Nodes s1 to s4 stand at the sites a
+/// to d.
 class BoundCodingTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Coding CODING = new Coding(2, 1);
@@ -64,9 +67,40 @@ class BoundCodingTest {
       awaitMebibytes(cluster, 2, List.of(SHARE, SHARE, SHARE));
       cluster.restart("s1");
       awaitMebibytes(cluster, 1, List.of(0L, SHARE, SHARE, SHARE));
-      cluster.kill("s2");
-      readAll(admin);
+      stripesGoWithTheirLastFragments(cluster, admin);
     }
+  }
+
+  private static void stripesGoWithTheirLastFragments(LocalCluster cluster, Skerry admin)
+      throws IOException {
+    ClusterAdmin calls = admin.cluster();
+    long all = stripes(calls);
+    calls.keepCopies("here");
+    calls.keepCopies("demo");
+    await().atMost(PATIENCE).until(() -> stripes(calls) < all);
+    cluster.kill("s2");
+    readAll(admin);
+    cluster.restart("s2");
+    SiteCopies small = SiteCopies.parse("d=1");
+    assertThrows(SkerryException.class, () -> calls.setSites(List.of("here"), small, 1));
+
+    for (int i = 0; i < FILES; i++) {
+      admin.files().delete("/here/f" + i);
+    }
+    await().atMost(PATIENCE).until(() -> stripes(calls) == 0);
+    awaitMebibytes(cluster, 1, List.of(0L, 0L, 0L, 0L));
+    calls.setSites(List.of("here"), small, 1);
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertEquals(List.of(), calls.health().problems()));
+  }
+
+  private static long stripes(ClusterAdmin calls) throws IOException {
+    return calls.describe().placementGroups().stream()
+        .map(group -> group.stripe())
+        .filter(stripe -> stripe != 0)
+        .distinct()
+        .count();
   }
 
   private static void readAll(Skerry admin) throws IOException {
