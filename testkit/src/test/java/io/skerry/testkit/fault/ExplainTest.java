@@ -41,11 +41,11 @@ class ExplainTest {
         assertTrue(cli.run(List.of("node", "list")).out().contains(name), name);
       }
       // An election may come between any two commands.
-      List<String> all = List.of("m1", "s1", "group 0", "group/1", "pg/1", "demo", "alice");
+      List<String> all = List.of("m1", "node s1", "group 0", "group/1", "pg/1", "demo", "alice");
       await().atMost(PATIENCE).untilAsserted(() -> explainsEverything(cli, all));
 
       await().atMost(PATIENCE).until(() -> writtenToS1(admin));
-      assertTrue(cli.succeed("explain", FILE).contains("nothing is to be done"));
+      assertTrue(cli.succeed("explain", "file", FILE).contains("nothing is to be done"));
 
       String follower =
           List.of("m1", "m2", "m3").stream()

@@ -42,14 +42,15 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry explain s1",
-      "  skerry explain storage node s1",
+      "  skerry explain node s1",
       "  skerry explain group 1",
       "  skerry explain pg/7",
       "  skerry explain namespace demo",
-      "  skerry explain /demo/report.pdf"
+      "  skerry explain file /demo/report.pdf"
     })
 public final class ExplainCommand implements Callable<Integer> {
   private static final Pattern NUMBERED = Pattern.compile("(pg|group)[/ ][0-9]{1,9}");
+  private static final String ANY_SERVER = "node ";
 
   @Option(names = "--json", description = "One JSON object: subject, lines and problems.")
   private boolean json;
@@ -70,7 +71,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    String subject = String.join(" ", words);
+    String subject = String.join(" ", words).replaceFirst("^file (?=/|\\w+://)", "");
     boolean path = subject.startsWith("/") || subject.contains("://");
     List<RemotePath> paths = path ? List.of(RemotePath.parse(subject)) : List.of();
     try (Skerry skerry = new Connections(shell).open(paths)) {
@@ -112,8 +113,13 @@ public final class ExplainCommand implements Callable<Integer> {
     Optional<Kind> kind =
         Arrays.stream(Kind.values()).filter(k -> subject.startsWith(k.words + ' ')).findFirst();
     String name = kind.map(k -> subject.substring(k.words.length() + 1)).orElse(subject);
+    List<Kind> kinds = kind.map(List::of).orElse(List.of(Kind.values()));
+    if (subject.startsWith(ANY_SERVER)) {
+      name = subject.substring(ANY_SERVER.length());
+      kinds = List.of(Kind.METADATA, Kind.STORAGE, Kind.WORKER);
+    }
     boolean found = false;
-    for (Kind wanted : kind.map(List::of).orElse(List.of(Kind.values()))) {
+    for (Kind wanted : kinds) {
       found |=
           switch (wanted) {
             case NAMESPACE -> namespace(skerry, name);
@@ -309,8 +315,8 @@ public final class ExplainCommand implements Callable<Integer> {
             path, type, status.size(), status.owner(), status.version()));
     say(
         String.format(
-            "  sealed in chunks of up to %d bytes, %d copies of each, at least %d before a write"
-                + " ends; metadata in group %d%s",
+            "  sealed in chunks of up to %d bytes, written in %d copies, at least %d before a"
+                + " write ends; metadata in group %d%s",
             namespace.chunkBytes(),
             namespace.copies(),
             namespace.minCopies(),
