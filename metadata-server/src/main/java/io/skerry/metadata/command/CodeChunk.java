@@ -100,8 +100,7 @@ public record CodeChunk(
         new CommitCheck(state, incarnation, ALONE)
             .verify(allocation, new NewChunk(0, receipt.chunk(), length, List.of(receipt)));
     if (kept.group().closed() || !kept.missing().isEmpty()) {
-      // It is to be dissolved, or moves just now: another try costs less than to track who copies
-      // it.
+      // If it moves just now, another try costs less than to track who copies it.
       throw new RejectedException(ErrorCode.STALE_EPOCH, "The stripe has changed");
     }
     state.delete(allocation.key());

@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
       "node. It outlives the loss of any 2 and takes half as much room as 3 copies. New contents"
           + " are",
       "written as copies; workers cut them into fragments when they are old enough. Files below",
-      "1 MiB stay in copies. With none, what is still in copies stays so."
+      "1 MiB stay in copies. With none, what is still in copies stays so. Fragments of a",
+      "namespace with --sites lie at those, equally many at each."
     },
     footerHeading = "%nExamples:%n",
     footer = {
