@@ -274,10 +274,8 @@ final class RepairWorld {
         PlacementGroupPlanner.plan(
             nodes, groups.stream().filter(group -> !group.striped()).toList(), COPIES, 2);
     atRoot(new AddPlacementGroups(more));
-    List<List<Integer>> stripes =
-        PlacementGroupPlanner.plan(
-            nodes, Stripes.asGroups(groups, new Stripes.Kind(COPIES, Optional.empty())), COPIES, 1);
-    atRoot(new AddStripes(stripes, Optional.empty()));
+    var stripes = Stripes.asGroups(groups, new Stripes.Kind(COPIES, Optional.empty()));
+    atRoot(new AddStripes(PlacementGroupPlanner.plan(nodes, stripes, COPIES, 1), Optional.empty()));
   }
 
   private void plan() {
