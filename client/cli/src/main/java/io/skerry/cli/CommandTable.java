@@ -32,6 +32,7 @@ import io.skerry.cli.admin.NamespaceHome;
 import io.skerry.cli.admin.NamespaceInline;
 import io.skerry.cli.admin.NamespaceList;
 import io.skerry.cli.admin.NamespaceQuota;
+import io.skerry.cli.admin.NamespaceRecode;
 import io.skerry.cli.admin.NamespaceShow;
 import io.skerry.cli.admin.NamespaceSites;
 import io.skerry.cli.admin.NamespaceTrash;
@@ -245,6 +246,7 @@ final class CommandTable {
                 .addSubcommand("voters", new NamespaceVoters(handed))
                 .addSubcommand("inline", new NamespaceInline(handed))
                 .addSubcommand("coding", new NamespaceCoding(handed))
+                .addSubcommand("recode", new NamespaceRecode(handed))
                 .addSubcommand("compression", new NamespaceCompression(handed))
                 .addSubcommand("trash", new NamespaceTrash(handed)));
     commands.put(

@@ -117,7 +117,7 @@ public final class ClusterAdmin {
 
   /// Has contents that are not new any more cut into fragments, which take less room than copies
   /// and outlive as many losses. It takes a storage node for each fragment; until there are enough,
-  /// contents stay in copies. What lies in fragments already stays so whatever is said here.
+  /// contents stay in copies. What lies in fragments already stays so until [#startRecoding].
   ///
   /// @param age that contents must have
   public NamespaceStatus setCoding(String namespace, Coding coding, Duration age)
@@ -128,6 +128,23 @@ public final class ClusterAdmin {
   /// Has all contents that are still in copies stay so.
   public NamespaceStatus keepCopies(String namespace) throws SkerryException {
     return calls.policies().setCoding(namespace, Optional.empty(), 0);
+  }
+
+  /// Has workers write anew what lies in fragments of another coding than the namespace has now. It
+  /// ends by itself; [NamespaceStatus#recodingBytes] says what is left. Files stay as they are and
+  /// in use, but clones share those contents no more.
+  ///
+  /// @return bytes that this concerns at most; 0: there is nothing to do
+  /// @throws SkerryException NOT_SUPPORTED below format level 8
+  public long startRecoding(String namespace) throws SkerryException {
+    return calls.policies().startRecoding(namespace);
+  }
+
+  /// Leaves the rest as it is.
+  ///
+  /// @return bytes that were left at the last count; 0: it was not under way
+  public long stopRecoding(String namespace) throws SkerryException {
+    return calls.policies().stopRecoding(namespace);
   }
 
   /// Limits what a namespace may hold. What is there stays, even if it is more. What was deleted

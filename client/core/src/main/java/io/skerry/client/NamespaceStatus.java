@@ -20,6 +20,8 @@ import java.util.Optional;
 /// @param codingAfterSeconds how old contents are then
 /// @param homeSite where its metadata is led if that is possible; empty: anywhere
 /// @param codedBytes contents that lie in fragments now; told in listings only
+/// @param recodingBytes left to recode at the last count; 0: that is not under way; told in
+///   listings only
 /// @param sites where the copies lie
 /// @param roles by `everybody`, `user:NAME` and `group:NAME`
 public record NamespaceStatus(
@@ -42,5 +44,6 @@ public record NamespaceStatus(
     long codingAfterSeconds,
     String homeSite,
     long codedBytes,
+    long recodingBytes,
     SiteCopies sites,
     Map<String, NamespaceRole> roles) {}

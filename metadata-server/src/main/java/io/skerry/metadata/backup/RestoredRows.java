@@ -129,7 +129,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, CODED_BYTES, INLINE_BYTES, HELD_BYTES -> 0;
       case TRASH, TRASH_GONE, ROOM_WANTED, INODES_WANTED -> 0;
-      case KEYS_REWRAPPED, KEYS_UNDER, DIRECTORY_QUOTAS, RECOUNTED -> 0;
+      case KEYS_REWRAPPED, KEYS_UNDER, DIRECTORY_QUOTAS, RECOUNTED, RECODING -> 0;
     };
   }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 /// caller's part.
 ///
 /// @param fileKey that sealed them
-record ChunkIntake(Overlay state, long session, int namespace, long fileKey, long nowNanos) {
+record ChunkIntake(Overlay state, long session, int namespace, long fileKey, long bornNanos) {
   /// Takes a chunk if it is allocated to the session and its copies suffice.
   ///
   /// @param fileBytes size of the file that it becomes a part of, with it
@@ -70,7 +70,7 @@ record ChunkIntake(Overlay state, long session, int namespace, long fileKey, lon
         length,
         checksum,
         length,
-        TimeUnit.NANOSECONDS.toMillis(nowNanos),
+        TimeUnit.NANOSECONDS.toMillis(bornNanos),
         Optional.empty(),
         Optional.empty());
   }

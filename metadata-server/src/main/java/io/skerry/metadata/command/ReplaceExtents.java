@@ -1,5 +1,6 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.Outcome;
@@ -8,6 +9,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// Puts a chunk with the same bytes in the place of just these extents, one behind the other. If
 /// anything differs it is refused: whoever writes meanwhile wins. Version, times and size stay, and
@@ -49,11 +51,25 @@ public record ReplaceExtents(
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
     requireSameBytes(start, end);
-    new ChunkIntake(state, session, namespace, fileKey, nowNanos).take(chunk, file.size());
+    new ChunkIntake(state, session, namespace, fileKey, bornNanos(state)).take(chunk, file.size());
     new FileContent(state, file, nowNanos).cut(start, end);
     state.put(new Extent(namespace, inode, start, chunk.chunk(), 0, chunk.length()));
     state.put(file.relaid());
     return Outcome.done(inode.value());
+  }
+
+  /// What lay in fragments keeps its age, or a namespace that is recoded would come to lie in
+  /// copies all at once.
+  private long bornNanos(Overlay state) {
+    long youngest = 0;
+    for (Extent extent : extents) {
+      Chunk former = state.get(Chunk.key(extent.chunk())).orElseThrow();
+      if (former.coded().isEmpty()) {
+        return nowNanos;
+      }
+      youngest = Math.max(youngest, former.bornMillis());
+    }
+    return TimeUnit.MILLISECONDS.toNanos(youngest);
   }
 
   /// The chunk is as long as the extents, and no hole of the file becomes zeros.

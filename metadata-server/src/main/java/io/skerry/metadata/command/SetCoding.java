@@ -9,7 +9,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
 /// Says whether chunks of a namespace that are not new any more are cut into fragments. What lies
-/// in fragments already stays so. Outcome: its id.
+/// in fragments already stays so until [StartRecoding]. Outcome: its id.
 ///
 /// @param rule empty: chunks stay in copies
 public record SetCoding(Caller caller, String name, Optional<Namespace.CodingRule> rule)

@@ -56,7 +56,7 @@ public record SetNodeDuty(int node, Node.Duty duty) implements Command {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
             ("Node %s cannot be drained: %d fragments need as many others, there are %d; add one,"
-                    + " or end that coding and write its files anew")
+                    + " or end that coding and see: skerry namespace recode --help")
                 .formatted(node.name(), stripe.size(), others));
       }
     }

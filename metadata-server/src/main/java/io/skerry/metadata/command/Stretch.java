@@ -50,6 +50,10 @@ public record Stretch(List<Extent> extents) {
     return extents.get(extents.size() - 1).end();
   }
 
+  public long bytes() {
+    return end() - start();
+  }
+
   /// What a look at an area has found.
   ///
   /// @param next where to go on if it was nothing; the end of the area when that was all

@@ -92,7 +92,7 @@ final class CodingReport {
     if (!closed.isEmpty()) {
       lines.add(
           ("%d stripes are of a coding that no namespace has now, and are dissolved when their"
-                  + " fragments are deleted: %s")
+                  + " fragments are deleted or written anew (skerry namespace recode): %s")
               .formatted(closed.size(), named(closed)));
     }
     List<Integer> weak = ids(stripes.stream().filter(this::lostWithOneOfItsSites));

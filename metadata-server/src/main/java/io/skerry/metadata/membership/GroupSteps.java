@@ -4,11 +4,13 @@ import io.skerry.metadata.command.AdoptRoot;
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.ForgetNode;
+import io.skerry.metadata.command.NoteRecoding;
 import io.skerry.metadata.command.RecountStep;
 import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -64,6 +66,7 @@ public final class GroupSteps {
   private final SessionLeases leases;
   private final InstantSource clock;
   private final BackupSteps backups;
+  private final RecodingCount recoding = new RecodingCount();
   private final Set<Integer> forgotten = new HashSet<>();
 
   /// The last garbage that was looked at for a removed node.
@@ -196,6 +199,23 @@ public final class GroupSteps {
     }
     try (View view = replica.appliedView()) {
       return RecountStep.counting(view, namespace.id()) != 0;
+    }
+  }
+
+  /// Notes what is left to recode, and ends that when it is nothing.
+  void countRecoding() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.leading() || directory.paused(Job.CODING)) {
+      recoding.forget();
+      return;
+    }
+    List<NoteRecoding> news;
+    try (View view = replica.appliedView()) {
+      news = recoding.step(view);
+    }
+    for (NoteRecoding note : news) {
+      if (ServiceCommands.submit(replica, note).ids().get(0) == 1 && note.bytesLeft() == 0) {
+        LOG.atInfo().addKeyValue("namespace", note.counted().namespace()).log("recoding is done");
+      }
     }
   }
 

@@ -146,6 +146,7 @@ public final class LeaderDuties {
       housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
       housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
       housekeeping.every(SECOND, "recount" + name, unlessPaused(Job.RECOUNT, steps::recount));
+      housekeeping.every(SECOND, "recoding" + name, steps::countRecoding);
       housekeeping.every(TEN_SECONDS, "holds" + name, replica.holds()::sweep);
       housekeeping.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
       housekeeping.every(

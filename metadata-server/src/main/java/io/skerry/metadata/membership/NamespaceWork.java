@@ -1,20 +1,25 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.ExpireTrash;
+import io.skerry.metadata.command.Recoding;
 import io.skerry.metadata.command.RecountStep;
 import io.skerry.metadata.command.TrashRoom;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.placement.SpareRoom;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the trash and the count for a first quota have to do, in words. Reads a few counters of
-/// each namespace and one row of its trash. Every user may ask for `health`, so no file is named.
+/// What the trash, recoding and the count for a first quota have to do, in words. Reads a few
+/// counters of each namespace and one row of its trash. Every user may ask for `health`, so no file
+/// is named.
 final class NamespaceWork {
   private final Instant now;
   private final List<String> lines = new ArrayList<>();
@@ -44,7 +49,23 @@ final class NamespaceWork {
     if (RecountStep.counting(state, namespace.id()) != 0) {
       say(namespace, "counts a large directory for its first quota, which is not exact until then");
     }
+    addRecoding(state, namespace);
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
+  }
+
+  private void addRecoding(StateReader state, Namespace namespace) {
+    long left = Recoding.of(namespace).bytesLeft(state);
+    if (left == 0) {
+      return;
+    }
+    String line = "has up to %d MiB left to recode".formatted(Math.ceilDiv(left, 1 << 20));
+    ClusterMap map = ClusterMap.of(state);
+    if (map.nodes().stream().noneMatch(node -> node.role() == Role.WORKER && node.up())) {
+      line += "; that waits for a worker: skerry server worker --config FILE";
+    } else if (!SpareRoom.suffices(map, namespace.policy())) {
+      line += "; that waits for storage nodes that are up and a tenth free: skerry node list";
+    }
+    say(namespace, line);
   }
 
   private void addTrash(StateReader state, Namespace namespace, Trashed oldest) {

@@ -50,7 +50,9 @@ public record Counter(Kind kind, int scope, long last) implements Row {
     /// Bytes of a namespace's chunks that lie in fragments.
     CODED_BYTES(29),
     /// The directory of a namespace whose first quota is being counted: its inode.
-    RECOUNTED(30);
+    RECOUNTED(30),
+    /// While a namespace is recoded: bytes of its chunks that were left at the last count.
+    RECODING(31);
 
     private final int number;
 
@@ -74,6 +76,11 @@ public record Counter(Kind kind, int scope, long last) implements Row {
 
   public static RowKey<Counter> key(Kind kind, int scope) {
     return new RowKey<>(Table.COUNTER, new KeyBytes().int32(kind.number).int32(scope).done());
+  }
+
+  /// Those of one kind, by scope.
+  public static RowRange<Counter> of(Kind kind) {
+    return RowRange.all(Table.COUNTER, new KeyBytes().int32(kind.number).done());
   }
 
   @Override

@@ -16,6 +16,11 @@ public record Extent(
         Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).int64(offset).done());
   }
 
+  /// All extents of a namespace by file and offset.
+  public static RowRange<Extent> of(int namespace) {
+    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).done());
+  }
+
   /// All extents of a file by offset.
   public static RowRange<Extent> of(int namespace, InodeId inode) {
     return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).done());

@@ -10,7 +10,7 @@ public enum Job {
   BALANCE(2, "balance", "moves data from full storage nodes to emptier ones"),
   SCRUB(3, "scrub", "reads all that storage nodes hold and finds damage"),
   COMPACTION(4, "compaction", "puts files together that lie in many pieces"),
-  CODING(5, "coding", "turns old copies into fragments where a namespace wants it"),
+  CODING(5, "coding", "turns old copies into fragments where a namespace wants it, and recodes"),
   RECLAIM(6, "reclaim", "gives back the room of what was deleted"),
   RECOUNT(7, "recount", "counts what large directories hold that have got their first quota"),
   COMPARE(8, "compare", "compares storage nodes with the metadata and puts right what differs");

@@ -214,16 +214,18 @@ public final class Access {
   /// Looks up a row of group 0; asks the majority before it says that there is none.
   <R> Optional<R> find(Function<RootRows, Optional<R>> lookup) {
     Optional<R> here = lookup.apply(rows());
-    if (here.isPresent()) {
-      return here;
-    }
+    return here.isPresent() ? here : lookup.apply(confirmed());
+  }
+
+  /// The rows of group 0 with all that was committed before now.
+  RootRows confirmed() {
     MayWait.here();
     try {
       RootRows rows = directory.confirmed();
       if (rows.cluster().isEmpty()) {
         throw new Failure(ErrorCode.RETRY, "the first leader has not set the cluster up yet");
       }
-      return lookup.apply(rows);
+      return rows;
     } catch (TimeoutException e) {
       throw new Failure(ErrorCode.RETRY, "group 0 has not answered in time");
     } catch (InterruptedException e) {

@@ -46,6 +46,8 @@ import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.rpc.RecodeReply;
+import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
@@ -222,6 +224,12 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   @Override
   public void setCoding(SetCodingRequest request, StreamObserver<NamespaceReply> observer) {
     change(observer, "SetCoding", request.getNamespace(), () -> namespaces.code(request));
+  }
+
+  @Override
+  public void recode(RecodeRequest request, StreamObserver<RecodeReply> observer) {
+    String what = request.getNamespace() + (request.getStop() ? " stop" : "");
+    change(observer, "Recode", what, () -> namespaces.recode(request));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
 import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.GrantRole;
+import io.skerry.metadata.command.Recoding;
 import io.skerry.metadata.command.SetCoding;
 import io.skerry.metadata.command.SetCompression;
 import io.skerry.metadata.command.SetHome;
@@ -14,6 +15,8 @@ import io.skerry.metadata.command.SetQuota;
 import io.skerry.metadata.command.SetSites;
 import io.skerry.metadata.command.SetTrash;
 import io.skerry.metadata.command.SetVoters;
+import io.skerry.metadata.command.StartRecoding;
+import io.skerry.metadata.command.StopRecoding;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Counter;
@@ -27,6 +30,8 @@ import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceReply;
+import io.skerry.proto.rpc.RecodeReply;
+import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SetCodingRequest;
 import io.skerry.proto.rpc.SetCompressionRequest;
@@ -104,21 +109,21 @@ final class NamespaceAdministration {
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     for (Namespace row : rows.namespaces()) {
       reply.addNamespaces(
-          ClusterReplies.namespace(row, rows).toBuilder().setCodedBytes(codedBytes(row)));
+          ClusterReplies.namespace(row, rows).toBuilder()
+              .setCodedBytes(count(Counter.Kind.CODED_BYTES, row))
+              .setRecodingBytes(count(Counter.Kind.RECODING, row)));
     }
     return reply.build();
   }
 
-  private long codedBytes(Namespace namespace) {
+  private long count(Counter.Kind kind, Namespace namespace) {
     return access
         .groups()
         .group(namespace.group())
         .map(
             replica -> {
               try (View view = replica.appliedView()) {
-                return view.get(Counter.key(Counter.Kind.CODED_BYTES, namespace.id()))
-                    .map(Counter::last)
-                    .orElse(0L);
+                return view.get(Counter.key(kind, namespace.id())).map(Counter::last).orElse(0L);
               }
             })
         .orElse(0L);
@@ -190,6 +195,20 @@ final class NamespaceAdministration {
     Optional<Namespace.CodingRule> rule =
         request.hasCoding() ? Optional.of(rule(request.getCoding())) : Optional.empty();
     return changed(request.getId(), caller -> new SetCoding(caller, request.getNamespace(), rule));
+  }
+
+  /// Starts or stops recoding, as the leader of the namespace's own group.
+  RecodeReply recode(RecodeRequest request) {
+    Caller caller = access.admin();
+    Access.Place place = access.place(request.getNamespace());
+    Recoding recoding =
+        Recoding.of(access.confirmed().namespace(request.getNamespace()).orElseThrow());
+    Command command =
+        request.getStop()
+            ? new StopRecoding(caller, recoding)
+            : new StartRecoding(caller, recoding);
+    long bytes = mutations.submit(place.replica(), caller, request.getId(), command).id();
+    return RecodeReply.newBuilder().setBytes(bytes).build();
   }
 
   private static Namespace.CodingRule rule(CodingInfo coding) {

@@ -55,6 +55,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   private final Map<Integer, CompactionDesk> desks = new ConcurrentHashMap<>();
   private final GivenTasks<List<Extent>> given = new GivenTasks<>();
   private final CodingTasks coding;
+  private final RecodingTasks recoding;
 
   public TaskHandlers(
       Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {
@@ -64,6 +65,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     this.replies = new Replies(keys, grants);
     this.contents = new ContentCalls(access, mutations, keys, grants);
     this.coding = new CodingTasks(access, calls, mutations, grants, replies);
+    this.recoding = new RecodingTasks(access, calls, mutations);
   }
 
   @Override
@@ -80,11 +82,13 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       boolean waiting =
           (!access.paused(Job.COMPACTION)
                   && calls.readApplied(replica, view -> desk.waiting(view, mutations.nowMillis())))
-              || coding.waiting(replica);
+              || coding.waiting(replica)
+              || recoding.waiting(replica);
       return TakeTaskReply.newBuilder().setWaiting(waiting).setNextMillis(NEXT_MILLIS).build();
     }
-    if (random.nextInt(CODING_FIRST_ONE_IN) == 0 && coding.waiting(replica)) {
-      Optional<TakeTaskReply> task = coding.take(replica, caller, request);
+    if (random.nextInt(CODING_FIRST_ONE_IN) == 0
+        && (coding.waiting(replica) || recoding.waiting(replica))) {
+      Optional<TakeTaskReply> task = code(replica, caller, request);
       if (task.isPresent()) {
         return task.get();
       }
@@ -95,8 +99,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
               ? Optional.empty()
               : calls.readApplied(replica, view -> desk.take(view, mutations.nowMillis()));
       if (area.isEmpty()) {
-        return coding
-            .take(replica, caller, request)
+        return code(replica, caller, request)
             .orElse(TakeTaskReply.newBuilder().setNextMillis(NEXT_MILLIS).build());
       }
       Optional<Stretch> found = look(replica, area.get());
@@ -110,6 +113,18 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       }
     }
     return TakeTaskReply.newBuilder().setWaiting(true).build();
+  }
+
+  /// Cutting goes before recoding, whose copies would pile up otherwise.
+  private Optional<TakeTaskReply> code(
+      GroupReplica replica, Caller caller, TakeTaskRequest request) {
+    Optional<TakeTaskReply> cutting = coding.take(replica, caller, request);
+    if (cutting.isPresent()) {
+      return cutting;
+    }
+    return recoding
+        .take(replica)
+        .map(it -> compact(new Order(replica, caller, recoding.sparing(replica, request)), it));
   }
 
   private CompactionDesk desk(GroupReplica replica) {

@@ -11,7 +11,7 @@ public record ClusterMap(List<Node> nodes, List<PlacementGroup> groups) {
     groups = List.copyOf(groups);
   }
 
-  static ClusterMap of(StateReader state) {
+  public static ClusterMap of(StateReader state) {
     return new ClusterMap(
         state.scan(Node.all(), Integer.MAX_VALUE),
         state.scan(PlacementGroup.all(), Integer.MAX_VALUE));

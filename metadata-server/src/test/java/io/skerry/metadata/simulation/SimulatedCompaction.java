@@ -10,6 +10,7 @@ import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.command.ReplaceExtents;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.SplitExtent;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
@@ -80,6 +81,10 @@ final class SimulatedCompaction {
     }
     int from = random.nextInt(all.size());
     Extent first = all.get(from);
+    if (random.nextInt(4) == 0) {
+      done(new SplitExtent(first, 1 + first.length() / 3));
+      return Optional.empty();
+    }
     List<Extent> run = new ArrayList<>(List.of(first));
     for (Extent next : all.subList(from + 1, Math.min(all.size(), from + EXTENTS_MANY))) {
       if (!follows(run.get(run.size() - 1), next)) {

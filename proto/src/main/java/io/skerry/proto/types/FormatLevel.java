@@ -25,8 +25,11 @@ public final class FormatLevel {
   /// Fragments of contents that are bound to sites, stripes that are closed and dissolved.
   public static final int SEVENTH = 7;
 
+  /// Namespaces whose fragments of former codings are written anew.
+  public static final int EIGHTH = 8;
+
   /// The highest that this version has.
-  public static final int NEWEST = SEVENTH;
+  public static final int NEWEST = EIGHTH;
 
   private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
 

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
           + " are",
       "written as copies; workers cut them into fragments when they are old enough. Files below",
       "1 MiB stay in copies. With none, what is still in copies stays so. Fragments of a",
-      "namespace with --sites lie at those, equally many at each."
+      "namespace with --sites lie at those, equally many at each. What lies in fragments already",
+      "changes only by skerry namespace recode."
     },
     footerHeading = "%nExamples:%n",
     footer = {

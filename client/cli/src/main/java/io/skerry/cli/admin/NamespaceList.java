@@ -104,6 +104,8 @@ public final class NamespaceList implements Callable<Integer> {
         "roles",
         roles,
         "codedBytes",
-        namespace.codedBytes());
+        namespace.codedBytes(),
+        "recodingBytes",
+        namespace.recodingBytes());
   }
 }

@@ -54,9 +54,14 @@ public final class NamespaceShow implements Callable<Integer> {
     terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
     terminal.line("small files:    " + NamespaceInline.words(found));
     terminal.line("compression:    " + found.compression());
-    String coded =
-        found.codedBytes() == 0 ? "" : ", " + Quantity.ofBytes(found.codedBytes()) + " are";
-    terminal.line("old contents:   " + NamespaceCoding.words(found) + coded);
+    terminal.line("old contents:   " + NamespaceCoding.words(found));
+    if (found.codedBytes() != 0) {
+      String left = ", up to " + Quantity.ofBytes(found.recodingBytes()) + " left to recode";
+      terminal.line(
+          "in fragments:   "
+              + Quantity.ofBytes(found.codedBytes())
+              + (found.recodingBytes() == 0 ? "" : left));
+    }
     terminal.line("quota:          " + NamespaceQuota.words(found));
     terminal.line("trash:          " + NamespaceTrash.words(found));
     terminal.line(

@@ -112,6 +112,7 @@ final class ClusterTranslation {
         namespace.getCoding().getAfterSeconds(),
         namespace.getHomeSite(),
         namespace.getCodedBytes(),
+        namespace.getRecodingBytes(),
         new SiteCopies(namespace.getSitesList()),
         roles(namespace));
   }

@@ -253,8 +253,15 @@ public final class MetadataCalls {
   /// A change of the cluster whose refusal is a sentence of the service.
   <Q, R> R administer(MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
+    return administer("", method, request);
+  }
+
+  /// The same in the group of a namespace.
+  <Q, R> R administer(
+      String namespace, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
+      throws SkerryException {
     try {
-      return sessions.mutate("", method, request);
+      return sessions.mutate(namespace, method, request);
     } catch (CallFailedException e) {
       throw e.plain();
     }

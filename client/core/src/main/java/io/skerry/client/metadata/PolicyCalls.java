@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.SetCodingRequest;
 import io.skerry.proto.rpc.SetCompressionRequest;
@@ -152,6 +153,23 @@ public final class PolicyCalls {
             .administer(
                 ClusterServiceGrpc.getSetCodingMethod(), id -> request.clone().setId(id).build())
             .getNamespace());
+  }
+
+  public long startRecoding(String namespace) throws SkerryException {
+    return recode(RecodeRequest.newBuilder().setNamespace(namespace).build());
+  }
+
+  public long stopRecoding(String namespace) throws SkerryException {
+    return recode(RecodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
+  }
+
+  private long recode(RecodeRequest template) throws SkerryException {
+    return calls
+        .administer(
+            template.getNamespace(),
+            ClusterServiceGrpc.getRecodeMethod(),
+            id -> template.toBuilder().setId(id).build())
+        .getBytes();
   }
 
   public NamespaceStatus setTrash(String namespace, long seconds) throws SkerryException {
