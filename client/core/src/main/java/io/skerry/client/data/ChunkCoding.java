@@ -15,6 +15,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -35,6 +36,11 @@ final class ChunkCoding {
   private final CodeTask task;
   private final Coding coding;
   private final int blocks;
+
+  /// What is known of a chunk or fragment.
+  ///
+  /// @param checksum of all its sealed blocks
+  private record Written(int blocks, int blockBytes, int checksum) {}
 
   ChunkCoding(DataContext context, CodeTask task) throws SkerryException {
     this.context = context;
@@ -94,22 +100,33 @@ final class ChunkCoding {
   /// does, and without a key nothing else shows that: on its word alone the good copies would go.
   private List<byte[]> agreed() throws SkerryException, InterruptedException {
     PlacedChunk source = PlacedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
-    Set<String> seen = new HashSet<>();
+    Written chunk = new Written(blocks, task.getBlockBytes(), task.getChecksum());
+    Set<String> contradicted = new HashSet<>();
     List<String> said = new ArrayList<>();
+    List<byte[]> last = List.of();
     for (ChunkMember member : context.nodes().readOrder(source.members())) {
-      Optional<List<byte[]>> copy =
-          read(List.of(member), blocks, task.getBlockBytes(), task.getChecksum(), said);
-      if (copy.isPresent()) {
-        if (task.getSource().getMembersCount() == 1 || !seen.add(digest(copy.get()))) {
+      Optional<List<byte[]>> copy = read(List.of(member), chunk, last, said);
+      if (copy.isEmpty()) {
+        continue;
+      }
+      if (task.getSource().getMembersCount() == 1
+          || Arrays.deepEquals(copy.get().toArray(), last.toArray())) {
+        return copy.get();
+      }
+      if (!last.isEmpty()) {
+        contradicted.add(digest(last));
+        if (contradicted.contains(digest(copy.get()))) {
           return copy.get();
         }
-        said.add(member.name() + ": no other has sent the same");
       }
+      last = copy.get();
+      said.add(member.name() + ": no other has sent the same");
     }
     throw unusable("no two of its copies agree (" + String.join("; ", said) + ')');
   }
 
-  /// Stands for a copy while the next one is in memory. Where blocks end counts, too.
+  /// Stands for a copy while the next two are in memory; it costs more than all else that is done
+  /// with a chunk here. Where blocks end counts, too.
   private static String digest(List<byte[]> copy) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -165,9 +182,8 @@ final class ChunkCoding {
       List<PlacedChunk> written = PlacedChunk.of(task.getWrittenList(), task.getNodesList());
       for (int i = 0; i < written.size(); i++) {
         List<String> said = new ArrayList<>();
-        int count = fragments.get(i).size();
-        int checksum = sums.get(i).checksum();
-        if (read(written.get(i).members(), count, blockBytes, checksum, said).isEmpty()) {
+        Written fragment = new Written(fragments.get(i).size(), blockBytes, sums.get(i).checksum());
+        if (read(written.get(i).members(), fragment, fragments.get(i), said).isEmpty()) {
           throw unusable("fragment " + i + " cannot be read back (" + said.get(0) + ')');
         }
       }
@@ -199,13 +215,14 @@ final class ChunkCoding {
 
   /// All blocks of a chunk, sealed as they are, each checked.
   ///
-  /// @param checksum of all of them
+  /// @param likely blocks that are in memory already, or none; those that come again take no more
   /// @param failures gets the reason if the answer is empty
   private Optional<List<byte[]>> read(
-      List<ChunkMember> members, int count, int blockBytes, int checksum, List<String> failures)
+      List<ChunkMember> members, Written chunk, List<byte[]> likely, List<String> failures)
       throws InterruptedException {
     CRC32C whole = new CRC32C();
-    int each = Math.max(1, FileRange.BYTES_MAX / blockBytes);
+    int count = chunk.blocks();
+    int each = Math.max(1, FileRange.BYTES_MAX / chunk.blockBytes());
     List<byte[]> read = new ArrayList<>(count);
     Deque<BlockRequest> requests = new ArrayDeque<>();
     Deque<ReadRace> races = new ArrayDeque<>();
@@ -214,7 +231,7 @@ final class ChunkCoding {
       while (read.size() < count) {
         while (planned < count && races.size() < FETCHES) {
           int next = Math.min(each, count - planned);
-          BlockRequest request = new BlockRequest(members, planned, next, blockBytes);
+          BlockRequest request = new BlockRequest(members, planned, next, chunk.blockBytes());
           requests.add(request);
           races.add(ReadRace.start(request, context.nodes()));
           planned += next;
@@ -225,8 +242,11 @@ final class ChunkCoding {
           return Optional.empty();
         }
         for (ByteBuffer block : blocks.all()) {
-          byte[] bytes = new byte[block.remaining()];
-          block.get(bytes);
+          byte[] bytes = likely.isEmpty() ? new byte[0] : likely.get(read.size());
+          if (!block.equals(ByteBuffer.wrap(bytes))) {
+            bytes = new byte[block.remaining()];
+            block.get(bytes);
+          }
           whole.update(bytes);
           read.add(bytes);
         }
@@ -234,7 +254,7 @@ final class ChunkCoding {
     } finally {
       races.forEach(ReadRace::cancel);
     }
-    if ((int) whole.getValue() != checksum) {
+    if ((int) whole.getValue() != chunk.checksum()) {
       failures.add(members.get(0).name() + ": not what was written");
       return Optional.empty();
     }

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// P6: a chunk in three copies becomes nine fragments, and no single node decides what these hold.
 @Timeout(60)
@@ -73,7 +75,7 @@ final class P6ChunkCodingTest {
     IntStream.of(nodes).forEach(node -> cluster.storages().get(node - 1).mood(mood));
   }
 
-  /// @param members that have the copies; node 1 is asked first
+  /// @param members that have the copies; of 1, 2 and 3 the lower ones are asked first
   private void code(int... members) throws SkerryException {
     NewChunk chunk = cluster.files().commits().get(0).getChunks(0);
     CodeTask.Builder task =
@@ -87,7 +89,8 @@ final class P6ChunkCodingTest {
             .addAllFragments(FRAGMENTS)
             .addAllWritten(FRAGMENTS);
     for (NodeAddress node : cluster.files().nodes()) {
-      task.addNodes(node.toBuilder().setUp(node.getNode() == 1));
+      task.addNodes(
+          node.toBuilder().setUp(node.getNode() == 1).setSite(node.getNode() == 3 ? "far" : ""));
     }
     cluster.tasks().give(task.build());
     assertEquals(WorkerTasks.Result.CODED, cluster.skerry().tasks().step(1).result());
@@ -155,9 +158,10 @@ final class P6ChunkCodingTest {
     assertArrayEquals(Arrays.copyOf(content, 10), readFragments(10));
   }
 
-  @Test
-  void aForgeryWithTheRightChecksumIsOutvoted() throws IOException {
-    cluster.storages().get(0).forge();
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aForgeryWithTheRightChecksumIsOutvoted(int forger) throws IOException {
+    cluster.storages().get(forger - 1).forge();
 
     code(1, 2, 3);
 
