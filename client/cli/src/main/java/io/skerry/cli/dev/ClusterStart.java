@@ -14,9 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /// Makes a local cluster and brings all its servers up, in the order of a real installation: init,
 /// metadata servers, join, storage nodes and workers, users.
@@ -186,10 +184,7 @@ public final class ClusterStart {
               () ->
                   admin.cluster().describe().groups().stream()
                       .allMatch(group -> group.leader().isPresent()),
-              () ->
-                  servers.stream()
-                      .filter(one -> !one.removed())
-                      .forEach(ServerProcess::checkAlive));
+              () -> kept(servers).forEach(ServerProcess::checkAlive));
     }
     return names(servers) + " run, leaders elected";
   }
@@ -198,20 +193,26 @@ public final class ClusterStart {
     List<ServerProcess> others = new ArrayList<>(cluster.processes(ServerRole.STORAGE));
     others.addAll(cluster.processes(ServerRole.WORKER));
     InParallel.each(
-        others,
+        kept(others),
         server -> {
           if (!Files.exists(layout.config(server.node()))) {
             members.join(server.node());
           }
           server.start(shell);
         });
-    Set<String> wanted = new HashSet<>();
-    cluster.processes(ServerRole.STORAGE).forEach(process -> wanted.add(process.node().name()));
+    List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
     // While they come up; and the number of copies says which placement groups there shall be.
-    members.people(wanted.size());
+    members.people(storage.size());
     new Deadline(NODES, "the placement of storage nodes")
-        .await(() -> members.placed(wanted), () -> others.forEach(ServerProcess::checkAlive));
-    return names(others) + " run, placement groups ready";
+        .await(
+            () -> members.placed(kept(storage)),
+            () -> kept(others).forEach(ServerProcess::checkAlive));
+    return names(kept(others)) + " run, placement groups ready";
+  }
+
+  /// One that was removed while it did not run learns so when it starts.
+  private static List<ServerProcess> kept(List<ServerProcess> servers) {
+    return servers.stream().filter(server -> !server.removed()).toList();
   }
 
   private static String names(List<ServerProcess> processes) {

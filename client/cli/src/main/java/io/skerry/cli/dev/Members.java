@@ -60,8 +60,8 @@ final class Members {
         .allMatch(group -> group.members().contains(name));
   }
 
-  /// Whether all these storage nodes are up and take part in placement groups.
-  boolean placed(Set<String> names) throws SkerryException {
+  /// Whether all these storage nodes are up and take part in placement groups, unless drained.
+  boolean placed(List<ServerProcess> servers) throws SkerryException {
     ClusterDescription description = admin.cluster().describe();
     Set<Integer> members = new HashSet<>();
     description.placementGroups().forEach(group -> members.addAll(group.nodes()));
@@ -69,11 +69,11 @@ final class Members {
     for (ClusterDescription.Node node : description.nodes()) {
       if (node.role().equals(ServerRole.STORAGE.word())
           && node.state().equals("up")
-          && members.contains(node.id())) {
+          && (node.draining() || members.contains(node.id()))) {
         placed.add(node.name());
       }
     }
-    return placed.containsAll(names);
+    return servers.stream().allMatch(server -> placed.contains(server.node().name()));
   }
 
   /// Makes alice, bob and /demo as far as they are missing. A cluster of fewer than three storage

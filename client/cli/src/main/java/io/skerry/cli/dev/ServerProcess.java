@@ -3,6 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.config.PidFile;
 import io.skerry.cli.setup.HugePages;
 import io.skerry.cli.setup.ServerJvm;
+import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import java.io.IOException;
@@ -75,9 +76,12 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     return pidFile().alive();
   }
 
-  /// Whether it was taken out of the cluster and is not to be started any more.
+  /// Whether it was taken out of the cluster and is not to be started any more. The cluster lists
+  /// such a storage node or worker no more than one that has yet to report; it tells only them.
   boolean removed() {
-    return layout.removed(node.name());
+    return node.role() == ServerRole.METADATA
+        ? layout.removed(node.name())
+        : lastWords().contains("node " + node.name() + " was removed from the cluster");
   }
 
   /// running, paused, stopped or removed.
