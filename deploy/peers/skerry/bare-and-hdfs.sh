@@ -1,6 +1,6 @@
 #!/bin/bash
-# bare-and-hdfs.sh [ROUNDS] : cold reads of the HDFS that "hdfs.sh start" has left running, in turn with BareStreams,
-# which is all that no reader of Skerry can do without. Prints every round, then the medians of all (5) but a first one
+# bare-and-hdfs.sh [ROUNDS] : writes and cold reads of the HDFS that "hdfs.sh start" has left running, in turn with BareStreams,
+# which is all that no stream of Skerry can do without. Prints every round, then the medians of all (5) but a first one
 # that warms up. Needs the distribution, as skerry.sh does.
 . "$(dirname "$0")/../common.sh"
 H="$PEERS_HOME/hdfs/hdfs.sh"; R="$PEERS_WORK/results/bare-and-hdfs"
@@ -10,18 +10,18 @@ H="$PEERS_HOME/hdfs/hdfs.sh"; R="$PEERS_WORK/results/bare-and-hdfs"
 find_java || { echo "$java_missing" >&2; exit 1; }
 set -eo pipefail
 rounds() {
-  coproc "$java_home/bin/java" -Xms1g -Xmx1g -XX:+UseSerialGC -XX:+UseTransparentHugePages \
+  coproc env GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "$java_home/bin/java" -Xms1g -Xmx1g -XX:+UseSerialGC -XX:+UseTransparentHugePages \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled -Djava.library.path="$SKERRY_DISTRIBUTION/lib/native" \
-    -cp "$SKERRY_DISTRIBUTION/lib/cli/*" "$PEERS_HOME/skerry/BareStreams.java"
+    -cp "$SKERRY_DISTRIBUTION/lib/cli/*" "$PEERS_HOME/skerry/BareStreams.java" "$PEERS_WORK"
   read -r _ <&"${COPROC[0]}"
   for round in $(seq 0 "$1"); do
-    echo >&"${COPROC[1]}"; read -r one four <&"${COPROC[0]}"
-    printf '%s\n' "$round bare seq_read_cold $one" "$round bare par4_read_cold $four"
+    echo >&"${COPROC[1]}"; read -r read1 read4 write1 write4 <&"${COPROC[0]}"
+    printf "$round bare %s %s\n" seq_read_cold "$read1" par4_read_cold "$read4" seq_write "$write1" par4_write "$write4"
     # The client is new each time, so its second repetition counts.
     "$PEERS_HOME/bench.sh" --cp "$("$H" conf)" --uri "$("$H" uri)" --ops seq,par --reps 2 --seq-mib 512 --par-mib 128 2>"$R.err" |
-      awk -v r="$round" '/err=[1-9]/ { print >"/dev/stderr"; exit 1 } $2 ~ /_read_cold$/ && seen[$2]++ { print r, "hdfs", $2, $8 }'
+      awk -v r="$round" '/err=[1-9]/ { print >"/dev/stderr"; exit 1 } $2 ~ /_(read_cold|write)$/ && seen[$2]++ { print r, "hdfs", $2, $8 }'
   done
 }
 rounds "${1:-5}" | tee "$R"
-for measure in seq_read_cold par4_read_cold; do ratio "$R" $measure bare hdfs; done
+for measure in seq_write par4_write seq_read_cold par4_read_cold; do ratio "$R" $measure bare hdfs; done
