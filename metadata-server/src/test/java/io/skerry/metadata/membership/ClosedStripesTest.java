@@ -60,7 +60,7 @@ class ClosedStripesTest {
 
     List<String> closed = new CodingReport(new RootRows(1, with(CLOSED))).activities();
     assertEquals(1, closed.size(), closed::toString);
-    assertTrue(closed.getFirst().endsWith("are deleted: stripe of pg/11"), closed::toString);
+    assertTrue(closed.getFirst().endsWith("namespace recode): stripe of pg/11"), closed::toString);
   }
 
   private static List<String> activities(Coding coding) {
