@@ -3,7 +3,7 @@ package io.skerry.metadata.command;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 
-/// A count has found so much left to recode; nothing ends the order. Outcome: 1, or 0 if the order
+/// A count has found so much left to recode; 0 bytes end the order. Outcome: 1, or 0 if the order
 /// was stopped or the coding has changed meanwhile.
 public record NoteRecoding(Recoding counted, long bytesLeft) implements Command {
   @Override

@@ -27,9 +27,9 @@ public final class RecodingDesk {
   /// Between two rounds, so that workers have mostly finished.
   static final long REST_MILLIS = 10_000;
 
-  /// Extents that are looked at for one question, of all namespaces together.
   private static final int PAGE = 256;
 
+  /// Of extents that are looked at for one question, of all namespaces together.
   private static final int PAGES_MAX = 32;
 
   private final Map<Recoding, Round> rounds = new HashMap<>();

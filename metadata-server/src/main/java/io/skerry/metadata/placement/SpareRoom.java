@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Where contents may be written that nobody waits for: they must not take the last room from those
-/// who do, nor be less safe than they were.
+/// who do, and should get all their copies.
 public final class SpareRoom {
   /// One part in so many of each storage node is left to others.
   private static final int PARTS = 10;
