@@ -19,6 +19,7 @@ final class CongestionNotes extends Http2FrameListenerDecorator {
   private final Http2ConnectionHandler frames;
   private final ChannelHandlerContext own;
   private final Congestion congestion;
+  private final UserTimeout timeout;
   private long untoldNanos;
 
   /// @param own the place of the frames' handler
@@ -27,6 +28,7 @@ final class CongestionNotes extends Http2FrameListenerDecorator {
     this.frames = frames;
     this.own = own;
     this.congestion = congestion;
+    this.timeout = new UserTimeout(own.channel());
   }
 
   /// Bytes have come so much too late.
@@ -51,6 +53,7 @@ final class CongestionNotes extends Http2FrameListenerDecorator {
   public void onPingRead(ChannelHandlerContext context, long ping) throws Http2Exception {
     if (ping >>> Integer.SIZE == MARK && !frames.connection().isServer()) {
       congestion.lose(TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong((int) ping)));
+      timeout.moved();
     }
     super.onPingRead(context, ping);
   }

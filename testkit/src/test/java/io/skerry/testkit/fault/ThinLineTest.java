@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ThinLineTest {
   @Test
   void aFrameMayTakeLongerThanASilence(@TempDir Path directory) throws Exception {
+    // Too short to widen the proxy's window, which the content then keeps shut for a silence.
+    byte[] first = new byte[20_000];
     byte[] content = new byte[250_000];
     new Random(1).nextBytes(content);
     try (LocalCluster cluster =
@@ -38,7 +40,7 @@ class ThinLineTest {
         await()
             .atMost(Duration.ofMinutes(1))
             .ignoreExceptions()
-            .untilAsserted(() -> Contents.overwrite(alice.files(), "/thin/first", content));
+            .untilAsserted(() -> Contents.overwrite(alice.files(), "/thin/first", first));
         line.throttle(content.length / 13);
         Contents.writeToAll(alice.files(), "/thin/second", content);
         line.throttle(content.length / 7);
