@@ -52,6 +52,9 @@
     <!-- What RocksDB, Netty and JRaft need from a current JVM; shipped launchers use the same flags. What tests give to
          the common pool waits for servers: by default it has one thread on two cores, for all classes together. -->
     <test.flags>${test.jvm} -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
+    <!-- They would lead the commands that tests start to the developer's own cluster. -->
+    <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
 
     <!-- What finds bugs while it compiles, for half of the time that compiling takes. -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
