@@ -5,6 +5,7 @@ import io.skerry.client.data.DataContext;
 import io.skerry.client.data.ReaderOpening;
 import io.skerry.client.metadata.KeptCalls;
 import io.skerry.client.metadata.RemotePath;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -27,6 +28,10 @@ public final class KeptFiles {
   /// @param bare whether it is known to have no extended attributes
   public record Remembered(KeptStatus kept, boolean bare) {}
 
+  /// That a name leads to an inode. It stays so for 300 ms at least, unless the {@link
+  /// AnswerKeeper} is first asked to forget one of the marks.
+  public record Place(long inode, List<Long> marks) {}
+
   /// A file that is open as by {@link FileSystem#openHeld}, and must be closed.
   ///
   /// @param current whether opening its path at this moment would be allowed and give the same.
@@ -43,6 +48,12 @@ public final class KeptFiles {
   /// What has this name, if that is in memory and nobody can have changed it.
   public Optional<Remembered> stat(String path) throws SkerryException {
     return calls.stat(CheckedPaths.settable(path));
+  }
+
+  /// What this name leads to, if that is in memory and nobody can have changed it. Of a directory
+  /// that {@link FileSystem#find} has found it is known while names come and go in there.
+  public Optional<Place> place(String path) throws SkerryException {
+    return calls.place(CheckedPaths.settable(path));
   }
 
   /// Opens a file that will probably be wanted.

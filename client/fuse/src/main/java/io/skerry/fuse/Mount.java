@@ -80,7 +80,7 @@ public final class Mount implements AutoCloseable {
     MountedFiles files = new MountedFiles(skerry, callers, root, options.lookahead(), log);
     FuseDevice device = point.mount(options.source(), options.flags());
     FuseServer server = new FuseServer(device, options.staleness(), files, log);
-    skerry.keeper(new KernelKeeper(files.nodes(), server.memory()));
+    skerry.keeper(new KernelKeeper(files.nodes(), files.lent(), server.memory()));
     try {
       server.start(options.threads());
     } catch (IOException e) {

@@ -150,6 +150,26 @@ class MountForOthersTest {
     refused("Operation not permitted", run(folder, 0, "", "chown 0 common"));
   }
 
+  /// The kernel would let him, if it kept names here as it does for a single user (ADR 0146).
+  @Test
+  void nobodyFollowsAnotherThroughAClosedDirectory() throws Exception {
+    String script =
+        """
+        os.mkdir('closed', 0o700)
+        os.mkdir('closed/open', 0o755)
+        followed = 0
+        for _ in range(500):
+          os.stat('closed/open')
+          os.seteuid(%d)
+          followed += call('open', b'closed/open', os.O_PATH) != 'EACCES'
+          os.seteuid(0)
+        print(followed)
+        """
+            .formatted(STRANGER);
+
+    assertEquals("0", MountScene.python(mount("admin"), script));
+  }
+
   /// Who reads a file that somebody else writes does not take the writing over.
   @Test
   void aReaderDoesNotStandInTheWayOfTheWriter() throws Exception {

@@ -141,6 +141,14 @@ final class AnswerCache {
     return now + Math.min(kept.get().term().freshUntilNanos() - now, lentUntilNanos - now);
   }
 
+  /// The answer, if it is delegated.
+  synchronized Optional<KeptAnswers.Lent> lend(AnswerKey key) {
+    return answers
+        .get(key)
+        .filter(it -> keptUntilNanos(key, it.answer()) - nanoClock.getAsLong() > 0)
+        .map(it -> new KeptAnswers.Lent(it.answer(), it.marks()));
+  }
+
   /// Before a question is sent; {@link #answered} or {@link #failed} must follow.
   synchronized Question ask(AnswerKey key) {
     Question question = new Question(key, lease.number(), nanoClock.getAsLong());

@@ -255,6 +255,17 @@ public final class Delegations implements AutoCloseable {
     return System.nanoTime() + left;
   }
 
+  /// The answer, if somebody else may give it again.
+  Optional<KeptAnswers.Lent> lend(String name, Asker asker, Message question) {
+    Scope scope = scopes.get(name);
+    if (scope == null) {
+      return Optional.empty();
+    }
+    Optional<KeptAnswers.Lent> lent = scope.cache().lend(asker.key(question));
+    lent.ifPresent(any -> scope.line().wanted());
+    return lent;
+  }
+
   /// Before this client asks for a change; empty if there is nothing to foresee.
   Optional<OwnChange> changing(Asker asker, RemotePath path, MethodDescriptor<?, ?> method) {
     Scope scope = scopes.get(path.namespace());

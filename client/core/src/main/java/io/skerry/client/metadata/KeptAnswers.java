@@ -52,6 +52,9 @@ final class KeptAnswers {
   /// @param lease under which they are delegated; 0 if they are not
   record Term(long lease, long grant, long askedNanos, long freshUntilNanos) {}
 
+  /// An answer that somebody else may give again, and what it hangs on.
+  record Lent(Message answer, List<Long> marks) {}
+
   /// One answer; equal to itself only.
   static final class Kept {
     private final AnswerKey key;

@@ -4,10 +4,12 @@ import com.google.protobuf.Message;
 import io.skerry.client.KeptFiles;
 import io.skerry.client.KeptStatus;
 import io.skerry.client.SkerryException;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -47,6 +49,25 @@ public final class KeptCalls {
     KeptStatus kept = new KeptStatus(StatusTranslation.status(path, reply.getAttributes()), until);
     return Optional.of(
         new KeptFiles.Remembered(kept, reply.getAttributes().getNoExtendedAttributes()));
+  }
+
+  /// Only what is delegated, too.
+  public Optional<KeptFiles.Place> place(RemotePath path) {
+    FileRef file = path.reference();
+    return place(path, file).or(() -> place(path, StatRequest.newBuilder().setFile(file).build()));
+  }
+
+  private Optional<KeptFiles.Place> place(RemotePath path, Message question) {
+    Optional<KeptAnswers.Lent> lent =
+        memory.flatMap(kept -> kept.lend(path.namespace(), asker, question));
+    if (lent.isEmpty() || !(lent.get().answer() instanceof StatReply reply) || reply.getAbsent()) {
+      return Optional.empty();
+    }
+    long inode = reply.getAttributes().getInode();
+    // Names that come in a directory touch its inode. Only a name from a listing needs that mark.
+    List<Long> marks =
+        lent.get().marks().stream().filter(it -> it != inode || !reply.hasDelegated()).toList();
+    return Optional.of(new KeptFiles.Place(inode, marks));
   }
 
   /// Empty if there is no memory.

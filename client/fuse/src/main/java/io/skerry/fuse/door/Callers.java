@@ -64,6 +64,11 @@ public final class Callers {
     return new Callers(skerry.files(), Optional.of(new Everybody(mounter, superuser)));
   }
 
+  /// Whether all have the same rights.
+  boolean alike() {
+    return everybody.isEmpty();
+  }
+
   /// Whether they are those of the user whose identity connects.
   boolean own(FileSystem files) {
     return files == own;

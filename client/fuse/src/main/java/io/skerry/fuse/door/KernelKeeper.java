@@ -11,14 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// Takes back from the kernel what it was allowed to keep, before somebody changes it. Nothing here
-/// waits for a lock of the kernel: the change may be one of this mount, whose request holds it.
+/// depends on a lock of the kernel: the change may be one of this mount, whose request holds it.
 public final class KernelKeeper implements AnswerKeeper {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final NodeTable nodes;
+  private final LentNames names;
   private final KernelMemory memory;
 
-  public KernelKeeper(NodeTable nodes, KernelMemory memory) {
+  public KernelKeeper(NodeTable nodes, LentNames names, KernelMemory memory) {
+    this.names = names;
     this.nodes = nodes;
     this.memory = memory;
   }
@@ -28,9 +30,9 @@ public final class KernelKeeper implements AnswerKeeper {
     memory.takeBack();
     if (inodes.isEmpty()) {
       nodes.all().forEach(this::forget);
-      return;
     }
     inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::forget));
+    names.recall(inodes, name -> memory.dropName(name.parent(), name.text()));
   }
 
   /// Only if it may keep something: a notice also makes it ignore the size that it is being told,

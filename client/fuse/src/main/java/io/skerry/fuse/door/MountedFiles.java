@@ -8,6 +8,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFiles;
+import io.skerry.fuse.linux.Scheduler;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;
@@ -24,6 +25,9 @@ import java.util.function.Consumer;
 
 /// Answers every request of the kernel from the files of a cluster, each by the class for its kind.
 public final class MountedFiles implements RequestHandler {
+  /// So many lookups take about as long as a change may wait for a name that is lent.
+  private static final int WALKS_BEFORE_LOAN = 256;
+
   private final NodeTable nodes;
   private final OpenedFiles opened;
   private final Callers callers;
@@ -33,6 +37,7 @@ public final class MountedFiles implements RequestHandler {
   private final ContentOperations contents;
   private final SecondTries tries;
   private final OwnChanges changes = new OwnChanges();
+  private final LentNames lent = new LentNames(new Scheduler());
   private final DirectoryOperations directories;
 
   /// @param callers tells who makes a request
@@ -94,6 +99,7 @@ public final class MountedFiles implements RequestHandler {
   /// is to look again: the caller may have come by another one, or want to make the file.
   private void reaching(Face face, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseFailure {
+    lent.asks(thread);
     try {
       onNode(face, node, operation, thread, reply);
       tries.reached(thread, node);
@@ -118,7 +124,25 @@ public final class MountedFiles implements RequestHandler {
     if (held.isPresent()) {
       face.surface().entry(parent, lookup.name(), held.get(), reply);
     } else {
-      face.names().lookUp(parent, lookup, reply);
+      lend(parent, lookup.name(), face.names().lookUp(parent, lookup, reply), thread, reply);
+    }
+  }
+
+  /// Not where rights differ: the kernel would lead everybody along a name that it keeps.
+  private void lend(Node parent, String name, Node node, int thread, Reply reply)
+      throws SkerryException {
+    if (node.type() == FileType.DIRECTORY
+        && callers.alike()
+        && !reply.mayBeStale()
+        && node.walked(WALKS_BEFORE_LOAN)) {
+      own.surface()
+          .files()
+          .kept()
+          .place(nodes.path(parent, name))
+          .filter(place -> place.inode() == node.inode())
+          .map(place -> new LentNames.Name(parent.id(), name, node, place.marks()))
+          .flatMap(kept -> lent.lend(thread, kept))
+          .ifPresent(sent -> reply.keepName(LentNames.TIME, sent));
     }
   }
 
@@ -187,6 +211,11 @@ public final class MountedFiles implements RequestHandler {
   /// What the kernel knows.
   public NodeTable nodes() {
     return nodes;
+  }
+
+  /// The names that it keeps.
+  public LentNames lent() {
+    return lent;
   }
 
   /// What is open.

@@ -30,17 +30,16 @@ final class NameOperations {
     this.surface = surface;
   }
 
-  void lookUp(Node parent, Operation.Lookup lookup, Reply reply)
+  Node lookUp(Node parent, Operation.Lookup lookup, Reply reply)
       throws SkerryException, FuseFailure {
     Optional<KeptStatus> known =
         surface.nodes().known(parent, lookup.name(), surface.files(), surface.moment());
     if (known.isPresent()) {
-      surface.entry(parent, lookup.name(), known.get(), reply);
-      return;
+      return surface.entry(parent, lookup.name(), known.get(), reply);
     }
     String path = surface.nodes().path(parent, lookup.name());
     try {
-      surface.entry(parent, lookup.name(), surface.files().find(path), reply);
+      return surface.entry(parent, lookup.name(), surface.files().find(path), reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         surface.nodes().removed(parent, lookup.name());

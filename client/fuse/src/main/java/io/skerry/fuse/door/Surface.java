@@ -160,13 +160,14 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
   }
 
   /// Answers with what a name leads to.
-  void entry(Node parent, String name, KeptStatus found, Reply reply) {
+  Node entry(Node parent, String name, KeptStatus found, Reply reply) {
     Node node = nodes.lookedUp(parent, name, found.status());
     opened.of(node).ifPresent(file -> file.noticed(found.status()));
     nodes.remember(node, new Known(parent.id(), name, files, moment, found));
     allow(node, found, reply);
     reply.entry(node.id(), attributes(node, found.status()));
     sizeIsTold(node, reply);
+    return node;
   }
 
   /// After the size was written into the answer to a look. Not for changes: they hold locks that a

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 public final class KernelMemory {
   private static final int NOTICE_BYTES = 40;
   private static final int INVALIDATE_INODE = 2;
+  private static final int INVALIDATE_ENTRY = 3;
+  private static final int NAME_AT = 32;
 
   /// More than a read takes to fail, as a rule.
   private static final long DROP_SECONDS = 60;
@@ -50,6 +53,7 @@ public final class KernelMemory {
       }
       own.write(reply.finished(unique, error));
     } finally {
+      reply.sent();
       sending.readLock().unlock();
     }
   }
@@ -76,21 +80,45 @@ public final class KernelMemory {
   /// Makes the kernel drop pages. It waits for those that are being read or written, so that takes
   /// a thread of its own: others answer those requests, and virtual ones fetch their bytes.
   void drop(long node, OldPages old) {
-    old.drop(
-        pages ->
-            CompletableFuture.runAsync(
-                    () -> drop(node, pages),
-                    task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task))
-                .join());
+    old.drop(pages -> aside(() -> invalidate(node, pages)).join());
   }
 
-  private void drop(long node, Range pages) {
+  /// Makes the kernel drop a name, as if it were gone: what is mounted below it is unmounted. It
+  /// waits for the lock of the directory.
+  public CompletableFuture<Void> dropName(long directory, String name) {
+    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+    return aside(
+        () -> {
+          try (Arena arena = Arena.ofConfined()) {
+            MemorySegment notice = arena.allocate(NAME_AT + bytes.length + 1L);
+            notice.set(Layouts.INT, 0, (int) notice.byteSize());
+            notice.set(Layouts.INT, 4, INVALIDATE_ENTRY);
+            notice.set(Layouts.LONG, 16, directory);
+            notice.set(Layouts.INT, 24, bytes.length);
+            MemorySegment.copy(bytes, 0, notice, Layouts.BYTE, NAME_AT, bytes.length);
+            return wire.shared().write(notice);
+          }
+        });
+  }
+
+  /// One that may wait in the kernel.
+  private interface Notice {
+    /// @return whether the kernel knew what it is about
+    boolean write() throws IOException;
+  }
+
+  private CompletableFuture<Void> aside(Notice notice) {
+    return CompletableFuture.runAsync(
+        () -> write(notice), task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task));
+  }
+
+  private void write(Notice notice) {
     dropping.readLock().lock();
     try {
       if (ended) {
         throw new IOException("the mount ends");
       }
-      var _ = invalidate(node, pages);
+      var _ = notice.write();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

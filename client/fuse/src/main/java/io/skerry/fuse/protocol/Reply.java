@@ -17,6 +17,7 @@ public final class Reply {
   private static final int PREFERRED_BYTES = 128 * 1024;
 
   private static final int ENTRY_BYTES = 128;
+  private static final int NAME_NANOS_AT = HEADER + 32;
   private static final int DIRENT_BYTES = 24;
   private static final int NAME_BYTES_MAX = 255;
 
@@ -33,8 +34,11 @@ public final class Reply {
 
   private boolean keepsAttributes;
 
-  /// Where it says so, and for entries.
+  /// Where it says so.
   private long keptAt;
+
+  /// Present if the kernel may keep the name.
+  private Optional<Runnable> nameSent = Optional.empty();
 
   /// @param out room for the largest answer
   /// @param staleness how long the kernel may answer from what it was told
@@ -62,6 +66,7 @@ public final class Reply {
     moment = now;
     keepsAttributes = false;
     keptAt = 0;
+    nameSent = Optional.empty();
   }
 
   /// How often something had been taken back when the request came: {@link KernelMemory}.
@@ -77,13 +82,36 @@ public final class Reply {
     keepsAttributes = true;
   }
 
+  /// The kernel may keep the name of the {@link #entry} that this answer is. Not beside staleness.
+  ///
+  /// @param time less than a second
+  /// @param sent is run when the kernel has the answer
+  public void keepName(Duration time, Runnable sent) {
+    out.set(Layouts.INT, NAME_NANOS_AT, time.toNanosPart());
+    nameSent = Optional.of(sent);
+  }
+
+  /// Whether the kernel keeps everything for a while, whatever becomes of it.
+  public boolean mayBeStale() {
+    return !staleness.isZero();
+  }
+
+  void sent() {
+    nameSent.ifPresent(Runnable::run);
+  }
+
   /// Whether the kernel is allowed to keep something because nobody can change it unasked.
   boolean keeps() {
-    return keptAt != 0;
+    return keptAt != 0 || nameSent.isPresent();
   }
 
   void keepNothing() {
-    out.set(Layouts.INT, keptAt, 0);
+    if (keptAt != 0) {
+      out.set(Layouts.INT, keptAt, 0);
+    }
+    if (nameSent.isPresent()) {
+      out.set(Layouts.INT, NAME_NANOS_AT, 0);
+    }
   }
 
   /// How long the attributes hold, in nanoseconds below a second, as written at the present place.
@@ -119,9 +147,7 @@ public final class Reply {
 
   /// What was written so far, for an answer that is sent later and so lets the kernel keep nothing.
   byte[] forLater() {
-    if (keeps()) {
-      keepNothing();
-    }
+    keepNothing();
     return out.asSlice(HEADER, end - HEADER).toArray(Layouts.BYTE);
   }
 

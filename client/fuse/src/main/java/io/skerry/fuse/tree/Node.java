@@ -35,6 +35,7 @@ public final class Node {
   private volatile Optional<NodeAttributes> told = Optional.empty();
 
   private int mappers;
+  private int walks;
 
   long lookups;
   int children;
@@ -86,6 +87,19 @@ public final class Node {
   /// What it was {@link #allowed} so often holds no more.
   public synchronized void takenBack(long times) {
     takenBack = Math.max(takenBack, times);
+  }
+
+  /// Counts that a path has led through here.
+  ///
+  /// @return whether so many have
+  public synchronized boolean walked(int times) {
+    walks = Math.min(times, walks + 1);
+    return walks == times;
+  }
+
+  /// That count begins anew.
+  public synchronized void forgetWalks() {
+    walks = 0;
   }
 
   /// The kernel is told these. They are kept of what programs can have open though the service

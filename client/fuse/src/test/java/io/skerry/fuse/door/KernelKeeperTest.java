@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
+import io.skerry.fuse.linux.Scheduler;
 import io.skerry.fuse.protocol.FuseServer;
 import io.skerry.fuse.protocol.Wire;
 import io.skerry.fuse.tree.Node;
@@ -27,6 +28,7 @@ final class KernelKeeperTest {
   private final KernelKeeper keeper =
       new KernelKeeper(
           nodes,
+          new LentNames(new Scheduler()),
           new FuseServer(kernel, Duration.ZERO, (header, operation, reply) -> {}, line -> {})
               .memory());
 
@@ -60,7 +62,7 @@ final class KernelKeeperTest {
     public void close() {}
   }
 
-  private static FileStatus status(long inode, FileType type) {
+  static FileStatus status(long inode, FileType type) {
     Instant now = Instant.EPOCH;
     return new FileStatus(
         "/demo",

@@ -103,6 +103,33 @@ final class KernelMemoryTest {
   }
 
   @Test
+  void aNameIsKeptUnlessItsAnswerWasOvertaken() throws IOException {
+    List<Integer> told = new ArrayList<>();
+    for (boolean overtaken : List.of(false, true)) {
+      reply.clear(memory.moment());
+      reply.entry(9, FILE).keepName(Duration.ofNanos(77), () -> told.add(sink.nanos(ENTRY_NANOS)));
+      if (overtaken) {
+        memory.takeBack();
+      }
+      memory.send(sink, reply, 5, 0);
+    }
+
+    assertEquals(List.of(77, 0), told);
+  }
+
+  @Test
+  void aNameIsDroppedByItsBytes() {
+    memory.dropName(9, "ö").join();
+
+    MemorySegment notice = sink.written.getFirst();
+    assertEquals(35, notice.get(Layouts.INT, 0));
+    assertEquals(3, notice.get(Layouts.INT, 4));
+    assertEquals(9, notice.get(Layouts.LONG, 16));
+    assertEquals(2, notice.get(Layouts.INT, 24));
+    assertEquals("ö", notice.getString(32));
+  }
+
+  @Test
   void theKernelIsToldOfANodeWithoutItsPages() throws IOException {
     assertTrue(memory.forgetAttributes(9));
     MemorySegment notice = sink.written.get(0);

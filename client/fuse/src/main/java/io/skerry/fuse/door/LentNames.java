@@ -1,0 +1,175 @@
+package io.skerry.fuse.door;
+
+import io.skerry.fuse.linux.Scheduler;
+import io.skerry.fuse.tree.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/// Names of directories that the kernel keeps for a moment, so that it does not ask for each part
+/// of each path (ADR 0146). Who wants to change one waits until that moment is over. The kernel
+/// counts it from when the thread that has asked runs again, so that has to be found out.
+public final class LentNames {
+  static final Duration TIME = Duration.ofMillis(20);
+  static final int LOANS_MAX = 1_024;
+
+  /// For the tick in which it ends, at the least rate that Linux has.
+  private static final long OVER_NANOS = TIME.plusMillis(10).toNanos();
+
+  /// A thread that has run for so long has taken its answer.
+  private static final long RAN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /// Less than the service waits at least.
+  private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /// More than it waits at most.
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private final Scheduler scheduler;
+  private final List<Loan> loans = new ArrayList<>();
+  private final Map<Integer, Loan> untaken = new ConcurrentHashMap<>();
+  private long sweptNanos;
+
+  LentNames(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /// @param parent the kernel's number of the directory that it is in
+  /// @param marks by which it is asked back
+  record Name(long parent, String text, Node node, List<Long> marks) {}
+
+  private static final class Loan {
+    private final int thread;
+    private final Name name;
+    private volatile boolean sent;
+
+    /// Since when the kernel counts, at the latest.
+    private volatile OptionalLong taken = OptionalLong.empty();
+
+    /// What its thread had run when it was first looked at.
+    private volatile OptionalLong ran = OptionalLong.empty();
+
+    Loan(int thread, Name name) {
+      this.thread = thread;
+      this.name = name;
+    }
+
+    boolean over(long now) {
+      return now - taken.orElse(now) > OVER_NANOS;
+    }
+  }
+
+  /// Before a thread is answered.
+  ///
+  /// @return to be run when it has been; empty if the kernel may not keep the name
+  Optional<Runnable> lend(int thread, Name name) {
+    if (thread <= 0) {
+      return Optional.empty(); // of another namespace of processes, where all look alike
+    }
+    long now = scheduler.tickNanos();
+    if (sweepDue(now)) {
+      untaken.values().forEach(this::look);
+    }
+    Loan loan = new Loan(thread, name);
+    synchronized (this) {
+      loans.removeIf(old -> old.over(now));
+      if (loans.size() >= LOANS_MAX) {
+        return Optional.empty();
+      }
+      loans.add(loan);
+    }
+    untaken.put(thread, loan);
+    return Optional.of(() -> loan.sent = true);
+  }
+
+  private synchronized boolean sweepDue(long now) {
+    boolean due = now - sweptNanos > SWEEP_NANOS;
+    if (due) {
+      sweptNanos = now;
+    }
+    return due;
+  }
+
+  /// A thread waits for the answer to a new request, so it has taken the one before.
+  void asks(int thread) {
+    Loan loan = untaken.get(thread);
+    if (loan != null) {
+      taken(loan);
+    }
+  }
+
+  private void taken(Loan loan) {
+    loan.taken = OptionalLong.of(scheduler.tickNanos());
+    untaken.remove(loan.thread, loan);
+  }
+
+  /// For threads that ask no more. The answer has woken them.
+  private void look(Loan loan) {
+    if (!loan.sent || loan.taken.isPresent()) {
+      return;
+    }
+    long ran = scheduler.ranNanos(loan.thread);
+    if (!scheduler.runnable(loan.thread) || ran - loan.ran.orElse(ran) > RAN_NANOS) {
+      taken(loan);
+    } else if (loan.ran.isEmpty()) {
+      loan.ran = OptionalLong.of(ran);
+    }
+  }
+
+  /// Waits until the kernel keeps no name that hangs on one of these marks. Answers that are not
+  /// sent yet must allow nothing.
+  ///
+  /// @param marks empty: all
+  /// @param drop takes a name from the kernel by force, if its thread gets no processor
+  void recall(List<Long> marks, Function<Name, Future<?>> drop) {
+    List<Loan> open = hanging(marks);
+    if (open.isEmpty()) {
+      return;
+    }
+    Map<Loan, Future<?>> dropped = new HashMap<>();
+    long began = scheduler.tickNanos();
+    while (!Thread.currentThread().isInterrupted()) {
+      long now = scheduler.tickNanos();
+      open.removeIf(loan -> loan.over(now));
+      if (open.isEmpty() || now - began > PATIENCE_NANOS) {
+        return;
+      }
+      for (Loan loan : open) {
+        loan.name.node().forgetWalks();
+        look(loan);
+        if (loan.taken.isEmpty()
+            && now - began > STARVED_NANOS
+            && dropped.computeIfAbsent(loan, _ -> drop.apply(loan.name)).isDone()) {
+          taken(loan);
+        }
+      }
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+
+  private List<Loan> hanging(List<Long> marks) {
+    List<Loan> found;
+    synchronized (this) {
+      found = new ArrayList<>(loans);
+    }
+    Set<Long> asked = new HashSet<>(marks);
+    found.removeIf(
+        loan -> !loan.sent || (!asked.isEmpty() && Collections.disjoint(asked, loan.name.marks())));
+    return found;
+  }
+}

@@ -1,0 +1,52 @@
+package io.skerry.fuse.linux;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/// What Linux tells of its time and of the threads of other programs.
+public class Scheduler {
+  private static final int CLOCK_MONOTONIC_COARSE = 6;
+  private static final MethodHandle CLOCK =
+      Native.function(
+          "clock_gettime", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
+
+  /// Time as it moves with the kernel's ticks, which come late on a crowded host.
+  public long tickNanos() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);
+      var _ = (int) CLOCK.invokeExact(Native.state(arena), CLOCK_MONOTONIC_COARSE, time);
+      return TimeUnit.SECONDS.toNanos(time.getAtIndex(ValueLayout.JAVA_LONG, 0))
+          + time.getAtIndex(ValueLayout.JAVA_LONG, 1);
+    } catch (Throwable e) {
+      throw Native.impossible(e);
+    }
+  }
+
+  /// Whether a thread runs or waits for a processor; false if it sleeps, has ended or is not seen.
+  public boolean runnable(int thread) {
+    String stat = read(thread, "stat");
+    return stat.startsWith(") R", stat.lastIndexOf(')')); // its name may have brackets, too
+  }
+
+  /// How long a thread has had a processor; 0 if that is not told.
+  public long ranNanos(int thread) {
+    String times = read(thread, "schedstat");
+    return times.isEmpty() ? 0 : Long.parseLong(times, 0, times.indexOf(' '), 10);
+  }
+
+  private static String read(int thread, String file) {
+    try {
+      return Files.readString(
+          Path.of("/proc/" + thread + "/task/" + thread, file), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.skerry.fuse.door;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.fuse.linux.Scheduler;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.FileType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/// P2: a name is given back only when the kernel's time for it is over, whenever that has begun.
+final class LentNamesTest {
+  private static final int THREAD = 7;
+  private static final long MARK = -5;
+
+  private final Played machine = new Played();
+  private final LentNames names = new LentNames(machine);
+  private final List<LentNames.Name> dropped = new ArrayList<>();
+  private final CompletableFuture<Void> drop = new CompletableFuture<>();
+  private final LentNames.Name name;
+
+  /// Each look at its clock takes a tick.
+  private static final class Played extends Scheduler {
+    private long millis;
+    private long runsFromMillis = Long.MAX_VALUE;
+    private boolean runnable = true;
+
+    @Override
+    public long tickNanos() {
+      millis += 4;
+      return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    @Override
+    public boolean runnable(int thread) {
+      return runnable;
+    }
+
+    @Override
+    public long ranNanos(int thread) {
+      return TimeUnit.MILLISECONDS.toNanos(500 + Math.max(0, millis - runsFromMillis));
+    }
+  }
+
+  LentNamesTest() throws FuseFailure {
+    NodeTable nodes = new NodeTable(KernelKeeperTest.status(10, FileType.DIRECTORY));
+    name = new LentNames.Name(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, MARK));
+  }
+
+  private void lend() {
+    names.lend(THREAD, name).orElseThrow().run();
+  }
+
+  /// Give or take some ticks, but never less.
+  private void assertWaits(long millis, Long... marks) {
+    long began = machine.millis;
+    names.recall(
+        List.of(marks),
+        it -> {
+          dropped.add(it);
+          return drop;
+        });
+    long waited = machine.millis - began;
+    assertTrue(waited >= millis && waited < millis + 25, waited + " ms");
+  }
+
+  @Test
+  void onlyWhatItHangsOnWaitsAndCoolsItDown() {
+    lend();
+    names.asks(THREAD);
+    assertFalse(name.node().walked(2));
+    assertWaits(0, 4L);
+    assertTrue(name.node().walked(2));
+
+    assertWaits(30, 4L, MARK);
+    assertFalse(name.node().walked(2));
+    assertWaits(0, MARK);
+  }
+
+  @Test
+  void itsTimeCountsFromWhenTheThreadIsSeenToSleep() {
+    lend();
+    machine.millis += 500;
+    machine.runnable = false;
+
+    assertWaits(30);
+  }
+
+  @Test
+  void orToRun() {
+    lend();
+    names.asks(THREAD + 1);
+    machine.runsFromMillis = machine.millis + 100;
+
+    assertWaits(130, MARK);
+    assertEquals(List.of(), dropped);
+  }
+
+  @Test
+  void itIsTakenByForceFromAThreadThatStarves() {
+    lend();
+    drop.complete(null);
+
+    assertWaits(230, MARK);
+    assertEquals(List.of(name), dropped);
+  }
+
+  @Test
+  void aNoticeThatHangsIsWaitedForLongerThanALeaseButNotForEver() {
+    lend();
+
+    assertWaits(1_000, MARK);
+    assertEquals(List.of(name), dropped);
+  }
+
+  @Test
+  void whoStillSleepsForHisAnswerHasNotTakenIt() {
+    machine.runnable = false;
+    Runnable sent = names.lend(THREAD, name).orElseThrow();
+    machine.millis += 2_000;
+    assertTrue(names.lend(THREAD + 1, name).isPresent());
+    machine.millis += 100;
+    sent.run();
+
+    assertWaits(30, MARK);
+  }
+
+  @Test
+  void loansAreBoundedAndThoseOfThreadsThatHaveEndedGo() {
+    assertEquals(Optional.empty(), names.lend(0, name));
+    for (int i = 0; i < LentNames.LOANS_MAX; i++) {
+      names.lend(100 + i, name).orElseThrow().run();
+    }
+    machine.runnable = false;
+    machine.millis += 2_000;
+    assertEquals(Optional.empty(), names.lend(THREAD, name));
+
+    machine.millis += 100;
+    assertTrue(names.lend(THREAD, name).isPresent());
+  }
+}

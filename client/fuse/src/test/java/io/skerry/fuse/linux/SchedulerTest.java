@@ -1,0 +1,48 @@
+package io.skerry.fuse.linux;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/// Against the kernel.
+@EnabledOnOs(OS.LINUX)
+final class SchedulerTest {
+  private final Scheduler scheduler = new Scheduler();
+
+  @Test
+  void thisThreadRunsWhateverItsName() throws IOException {
+    Path self = Path.of("/proc/thread-self").toRealPath();
+    int thread = Integer.parseInt(String.valueOf(self.getFileName()));
+    String name = Files.readString(self.resolve("comm")).strip();
+    Files.writeString(self.resolve("comm"), "a) S (b");
+    try {
+      assertTrue(scheduler.runnable(thread));
+      assertTrue(scheduler.ranNanos(thread) > 0);
+    } finally {
+      Files.writeString(self.resolve("comm"), name);
+    }
+  }
+
+  @Test
+  void javasFirstThreadSleepsAndOneThatIsGoneDoesNotRun() {
+    assertFalse(scheduler.runnable((int) ProcessHandle.current().pid()));
+    assertFalse(scheduler.runnable(Integer.MAX_VALUE));
+    assertEquals(0, scheduler.ranNanos(Integer.MAX_VALUE));
+  }
+
+  @Test
+  void ticksFollowJavasClock() {
+    long before = System.nanoTime();
+    long ticks = scheduler.tickNanos();
+
+    assertTrue(ticks > before - TimeUnit.SECONDS.toNanos(10) && ticks <= System.nanoTime());
+  }
+}
