@@ -30,7 +30,9 @@ public final class KeptFiles {
 
   /// That a name leads to an inode. It stays so for 300 ms at least, unless the {@link
   /// AnswerKeeper} is first asked to forget one of the marks.
-  public record Place(long inode, List<Long> marks) {}
+  ///
+  /// @param untilNanos of {@link System#nanoTime}; then the right to pass it on ends
+  public record Place(long inode, List<Long> marks, long untilNanos) {}
 
   /// A file that is open as by {@link FileSystem#openHeld}, and must be closed.
   ///

@@ -145,8 +145,8 @@ final class AnswerCache {
   synchronized Optional<KeptAnswers.Lent> lend(AnswerKey key) {
     return answers
         .get(key)
-        .filter(it -> keptUntilNanos(key, it.answer()) - nanoClock.getAsLong() > 0)
-        .map(it -> new KeptAnswers.Lent(it.answer(), it.marks()));
+        .map(it -> new KeptAnswers.Lent(it.answer(), it.marks(), keptUntilNanos(key, it.answer())))
+        .filter(it -> it.untilNanos() - nanoClock.getAsLong() > 0);
   }
 
   /// Before a question is sent; {@link #answered} or {@link #failed} must follow.

@@ -248,14 +248,17 @@ public final class Delegations implements AutoCloseable {
   /// not.
   long keptUntilNanos(String name, Asker asker, Message question, Message answer) {
     Scope scope = scopes.get(name);
-    long left =
-        scope == null
-            ? 0
-            : scope.cache().keptUntilNanos(asker.key(question), answer) - ElapsedTime.nanos();
-    return System.nanoTime() + left;
+    return scope == null
+        ? System.nanoTime()
+        : byNanoTime(scope.cache().keptUntilNanos(asker.key(question), answer));
   }
 
-  /// The answer, if somebody else may give it again.
+  /// The clocks are read in this order, so that a pause between them makes it earlier.
+  private static long byNanoTime(long elapsedNanos) {
+    return System.nanoTime() + elapsedNanos - ElapsedTime.nanos();
+  }
+
+  /// The answer, if somebody else may give it again; its time is of {@link System#nanoTime}.
   Optional<KeptAnswers.Lent> lend(String name, Asker asker, Message question) {
     Scope scope = scopes.get(name);
     if (scope == null) {
@@ -263,7 +266,8 @@ public final class Delegations implements AutoCloseable {
     }
     Optional<KeptAnswers.Lent> lent = scope.cache().lend(asker.key(question));
     lent.ifPresent(any -> scope.line().wanted());
-    return lent;
+    return lent.map(
+        it -> new KeptAnswers.Lent(it.answer(), it.marks(), byNanoTime(it.untilNanos())));
   }
 
   /// Before this client asks for a change; empty if there is nothing to foresee.

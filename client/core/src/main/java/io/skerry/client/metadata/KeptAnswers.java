@@ -53,7 +53,7 @@ final class KeptAnswers {
   record Term(long lease, long grant, long askedNanos, long freshUntilNanos) {}
 
   /// An answer that somebody else may give again, and what it hangs on.
-  record Lent(Message answer, List<Long> marks) {}
+  record Lent(Message answer, List<Long> marks, long untilNanos) {}
 
   /// One answer; equal to itself only.
   static final class Kept {

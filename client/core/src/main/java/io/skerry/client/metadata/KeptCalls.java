@@ -67,7 +67,7 @@ public final class KeptCalls {
     // Names that come in a directory touch its inode. Only a name from a listing needs that mark.
     List<Long> marks =
         lent.get().marks().stream().filter(it -> it != inode || !reply.hasDelegated()).toList();
-    return Optional.of(new KeptFiles.Place(inode, marks));
+    return Optional.of(new KeptFiles.Place(inode, marks, lent.get().untilNanos()));
   }
 
   /// Empty if there is no memory.

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Names of directories that the kernel keeps for a moment, so that it does not ask for each part
@@ -41,12 +42,19 @@ public final class LentNames {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final Scheduler scheduler;
+  private final Consumer<String> log;
+  private final boolean possible;
   private final List<Loan> loans = new ArrayList<>();
   private final Map<Integer, Loan> untaken = new ConcurrentHashMap<>();
   private long sweptNanos;
 
-  LentNames(Scheduler scheduler) {
+  LentNames(Scheduler scheduler, Consumer<String> log) {
     this.scheduler = scheduler;
+    this.log = log;
+    possible = scheduler.showsThreads();
+    if (!possible) {
+      log.accept("/proc does not show how long threads run, so each part of a path is asked for");
+    }
   }
 
   /// @param parent the kernel's number of the directory that it is in
@@ -78,8 +86,8 @@ public final class LentNames {
   ///
   /// @return to be run when it has been; empty if the kernel may not keep the name
   Optional<Runnable> lend(int thread, Name name) {
-    if (thread <= 0) {
-      return Optional.empty(); // of another namespace of processes, where all look alike
+    if (!possible || thread <= 0) { // 0: all of another namespace of processes
+      return Optional.empty();
     }
     long now = scheduler.tickNanos();
     if (sweepDue(now)) {
@@ -126,7 +134,7 @@ public final class LentNames {
     long ran = scheduler.ranNanos(loan.thread);
     if (!scheduler.runnable(loan.thread) || ran - loan.ran.orElse(ran) > RAN_NANOS) {
       taken(loan);
-    } else if (loan.ran.isEmpty()) {
+    } else if (loan.ran.isEmpty() && ran > 0) {
       loan.ran = OptionalLong.of(ran);
     }
   }
@@ -147,19 +155,33 @@ public final class LentNames {
       long now = scheduler.tickNanos();
       open.removeIf(loan -> loan.over(now));
       if (open.isEmpty() || now - began > PATIENCE_NANOS) {
-        return;
+        break;
       }
       for (Loan loan : open) {
         loan.name.node().forgetWalks();
         look(loan);
         if (loan.taken.isEmpty()
             && now - began > STARVED_NANOS
-            && dropped.computeIfAbsent(loan, _ -> drop.apply(loan.name)).isDone()) {
+            && dropped.computeIfAbsent(loan, _ -> drop.apply(loan.name)).state()
+                == Future.State.SUCCESS) {
           taken(loan);
         }
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
+    dropped.forEach(this::report);
+  }
+
+  private void report(Loan loan, Future<?> drop) {
+    String outcome =
+        switch (drop.state()) {
+          case SUCCESS -> "was taken from the kernel, with what was mounted below it";
+          case FAILED -> "could not be taken from the kernel: " + drop.exceptionNow().getMessage();
+          case RUNNING, CANCELLED -> "has not been taken from the kernel in time";
+        };
+    log.accept(
+        "thread %d was not seen to run; the name of inode %d %s"
+            .formatted(loan.thread, loan.name.node().inode(), outcome));
   }
 
   private List<Loan> hanging(List<Long> marks) {

@@ -2,6 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.KeptFiles;
 import io.skerry.client.KeptStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 
 /// Answers every request of the kernel from the files of a cluster, each by the class for its kind.
 public final class MountedFiles implements RequestHandler {
-  /// So many lookups take about as long as a change may wait for a name that is lent.
+  /// A change waits for a name that is lent, so only one that has cost some milliseconds is.
   private static final int WALKS_BEFORE_LOAN = 256;
 
   private final NodeTable nodes;
@@ -37,7 +38,7 @@ public final class MountedFiles implements RequestHandler {
   private final ContentOperations contents;
   private final SecondTries tries;
   private final OwnChanges changes = new OwnChanges();
-  private final LentNames lent = new LentNames(new Scheduler());
+  private final LentNames lent;
   private final DirectoryOperations directories;
 
   /// @param callers tells who makes a request
@@ -52,6 +53,7 @@ public final class MountedFiles implements RequestHandler {
     directories = new DirectoryOperations(changes, ahead);
     accounts = new Accounts(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
+    lent = new LentNames(new Scheduler(), log);
     tries = new SecondTries(nodes, opened);
     contents = new ContentOperations(opened, ahead, tries);
     own = face(skerry.files(), /* moment= */ -1);
@@ -135,14 +137,13 @@ public final class MountedFiles implements RequestHandler {
         && callers.alike()
         && !reply.mayBeStale()
         && node.walked(WALKS_BEFORE_LOAN)) {
-      own.surface()
-          .files()
-          .kept()
-          .place(nodes.path(parent, name))
-          .filter(place -> place.inode() == node.inode())
-          .map(place -> new LentNames.Name(parent.id(), name, node, place.marks()))
-          .flatMap(kept -> lent.lend(thread, kept))
-          .ifPresent(sent -> reply.keepName(LentNames.TIME, sent));
+      Optional<KeptFiles.Place> found =
+          own.surface().files().kept().place(nodes.path(parent, name));
+      if (found.isPresent() && found.get().inode() == node.inode()) {
+        KeptFiles.Place place = found.get();
+        lent.lend(thread, new LentNames.Name(parent.id(), name, node, place.marks()))
+            .ifPresent(sent -> reply.keepName(LentNames.TIME, place.untilNanos(), sent));
+      }
     }
   }
 

@@ -134,7 +134,7 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
     long until = now + Math.min(found.untilNanos() - now, KEPT_NANOS_MAX);
     if (until - now > 0) {
       node.keptUntil(until);
-      reply.keepAttributes(until);
+      reply.keepAttributes(node.id(), until);
     }
   }
 

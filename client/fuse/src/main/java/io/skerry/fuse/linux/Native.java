@@ -20,6 +20,7 @@ import java.lang.invoke.VarHandle;
 final class Native {
   static final int EINTR = 4;
   static final int ENOENT = 2;
+  static final int ESRCH = 3;
   static final int EAGAIN = 11;
   static final int ENODEV = 19;
   static final int EINVAL = 22;

@@ -17,6 +17,30 @@ public class Scheduler {
       Native.function(
           "clock_gettime", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
 
+  /// Answers of any thread, also where `/proc` hides it.
+  private static final MethodHandle POLICY =
+      Native.function("sched_getscheduler", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+
+  private final Path proc;
+
+  public Scheduler() {
+    this(Path.of("/proc"));
+  }
+
+  Scheduler(Path proc) {
+    this.proc = proc;
+  }
+
+  /// Whether `/proc` is there, numbers threads as this process does, and tells their times.
+  public boolean showsThreads() {
+    int own = (int) ProcessHandle.current().pid();
+    try {
+      return proc.resolve("self").toRealPath().endsWith(Integer.toString(own)) && ranNanos(own) > 0;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /// Time as it moves with the kernel's ticks, which come late on a crowded host.
   public long tickNanos() {
     try (Arena arena = Arena.ofConfined()) {
@@ -29,10 +53,23 @@ public class Scheduler {
     }
   }
 
-  /// Whether a thread runs or waits for a processor; false if it sleeps, has ended or is not seen.
+  /// Whether a thread may be running or waiting for a processor: false only if it is known to sleep
+  /// or to have ended.
   public boolean runnable(int thread) {
     String stat = read(thread, "stat");
+    if (stat.isEmpty()) {
+      return !ended(thread);
+    }
     return stat.startsWith(") R", stat.lastIndexOf(')')); // its name may have brackets, too
+  }
+
+  private static boolean ended(int thread) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = Native.state(arena);
+      return (int) POLICY.invokeExact(state, thread) < 0 && Native.errno(state) == Native.ESRCH;
+    } catch (Throwable e) {
+      throw Native.impossible(e);
+    }
   }
 
   /// How long a thread has had a processor; 0 if that is not told.
@@ -41,10 +78,10 @@ public class Scheduler {
     return times.isEmpty() ? 0 : Long.parseLong(times, 0, times.indexOf(' '), 10);
   }
 
-  private static String read(int thread, String file) {
+  private String read(int thread, String file) {
     try {
       return Files.readString(
-          Path.of("/proc/" + thread + "/task/" + thread, file), StandardCharsets.ISO_8859_1);
+          proc.resolve(thread + "/task/" + thread, file), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
       return "";
     }

@@ -39,7 +39,7 @@ public final class FuseServer {
     this.staleness = staleness;
     this.handler = handler;
     this.log = log;
-    this.memory = new KernelMemory(wire);
+    this.memory = new KernelMemory(wire, System::nanoTime);
   }
 
   /// What the kernel may keep under delegations.

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongSupplier;
 
 /// What the kernel may answer by itself for a moment, and how that is taken back. An answer that
 /// was found before something was taken back, and is sent later, allows nothing.
@@ -22,13 +23,18 @@ public final class KernelMemory {
   /// More than a read takes to fail, as a rule.
   private static final long DROP_SECONDS = 60;
 
+  /// Less than the service waits beyond the time that attributes are kept for.
+  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Wire wire;
+  private final LongSupplier nanoClock;
   private final ReentrantReadWriteLock sending = new ReentrantReadWriteLock();
   private final AtomicLong takenBack = new AtomicLong();
   private final ReentrantReadWriteLock dropping = new ReentrantReadWriteLock();
   private volatile boolean ended;
 
-  KernelMemory(Wire wire) {
+  KernelMemory(Wire wire, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.wire = wire;
   }
 
@@ -48,10 +54,16 @@ public final class KernelMemory {
     }
     sending.readLock().lock();
     try {
-      if (reply.moment() != takenBack.get()) {
+      long now = nanoClock.getAsLong();
+      if (reply.moment() == takenBack.get()) {
+        reply.keepFrom(now);
+      } else {
         reply.keepNothing();
       }
       own.write(reply.finished(unique, error));
+      if (reply.keptNode() != 0 && nanoClock.getAsLong() - now > LATE_NANOS) {
+        forgetAttributes(reply.keptNode()); // this thread has stood still, perhaps before it wrote
+      }
     } finally {
       reply.sent();
       sending.readLock().unlock();

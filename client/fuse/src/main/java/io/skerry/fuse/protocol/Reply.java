@@ -10,7 +10,7 @@ import java.util.Optional;
 /// again.
 public final class Reply {
   private static final int HEADER = 16;
-  private static final long KEPT_NANOS_MAX = 999_999_999;
+  private static final int KEPT_NANOS_MAX = 999_999_999;
   private static final int BLOCK_BYTES = 512;
 
   /// What programs are told to read and write at once.
@@ -32,13 +32,16 @@ public final class Reply {
   /// Until when the kernel may keep the attributes that are written next.
   private long attributesUntilNanos;
 
-  private boolean keepsAttributes;
+  /// Whose they are, or 0.
+  private long keptNode;
 
   /// Where it says so.
   private long keptAt;
 
   /// Present if the kernel may keep the name.
   private Optional<Runnable> nameSent = Optional.empty();
+
+  private long nameUntilNanos;
 
   /// @param out room for the largest answer
   /// @param staleness how long the kernel may answer from what it was told
@@ -64,7 +67,7 @@ public final class Reply {
     drop = Optional.empty();
     outdated = 0;
     moment = now;
-    keepsAttributes = false;
+    keptNode = 0;
     keptAt = 0;
     nameSent = Optional.empty();
   }
@@ -77,16 +80,18 @@ public final class Reply {
   /// The kernel may answer by itself until then with the attributes that are written next.
   ///
   /// @param untilNanos of {@link System#nanoTime}
-  public void keepAttributes(long untilNanos) {
+  public void keepAttributes(long node, long untilNanos) {
     attributesUntilNanos = untilNanos;
-    keepsAttributes = true;
+    keptNode = node;
   }
 
   /// The kernel may keep the name of the {@link #entry} that this answer is. Not beside staleness.
   ///
   /// @param time less than a second
+  /// @param untilNanos of {@link System#nanoTime}; an answer that is sent later does not allow it
   /// @param sent is run when the kernel has the answer
-  public void keepName(Duration time, Runnable sent) {
+  public void keepName(Duration time, long untilNanos, Runnable sent) {
+    nameUntilNanos = untilNanos;
     out.set(Layouts.INT, NAME_NANOS_AT, time.toNanosPart());
     nameSent = Optional.of(sent);
   }
@@ -105,6 +110,25 @@ public final class Reply {
     return keptAt != 0 || nameSent.isPresent();
   }
 
+  /// The node whose attributes it may keep, or 0.
+  long keptNode() {
+    return keptAt == 0 ? 0 : keptNode;
+  }
+
+  /// Allows only what is left now: the kernel counts from when it is told.
+  void keepFrom(long nowNanos) {
+    if (keptAt != 0) {
+      out.set(Layouts.INT, keptAt, left(nowNanos));
+    }
+    if (nameSent.isPresent() && nameUntilNanos - nowNanos <= 0) {
+      out.set(Layouts.INT, NAME_NANOS_AT, 0);
+    }
+  }
+
+  private int left(long nowNanos) {
+    return Math.clamp(attributesUntilNanos - nowNanos, 0, KEPT_NANOS_MAX);
+  }
+
   void keepNothing() {
     if (keptAt != 0) {
       out.set(Layouts.INT, keptAt, 0);
@@ -116,12 +140,12 @@ public final class Reply {
 
   /// How long the attributes hold, in nanoseconds below a second, as written at the present place.
   private int attributesNanos() {
-    long left = keepsAttributes ? attributesUntilNanos - System.nanoTime() : 0;
-    if (left <= 0) {
+    int left = keptNode == 0 ? 0 : left(System.nanoTime());
+    if (left == 0) {
       return staleness.toNanosPart();
     }
     keptAt = end;
-    return (int) Math.min(left, KEPT_NANOS_MAX);
+    return left;
   }
 
   /// The kernel drops these before it gets the answer, which must be short.

@@ -28,7 +28,7 @@ final class KernelKeeperTest {
   private final KernelKeeper keeper =
       new KernelKeeper(
           nodes,
-          new LentNames(new Scheduler()),
+          new LentNames(new Scheduler(), line -> {}),
           new FuseServer(kernel, Duration.ZERO, (header, operation, reply) -> {}, line -> {})
               .memory());
 

@@ -8,6 +8,7 @@ import io.skerry.fuse.linux.Scheduler;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.FileType;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,8 @@ final class LentNamesTest {
   private static final long MARK = -5;
 
   private final Played machine = new Played();
-  private final LentNames names = new LentNames(machine);
+  private final List<String> log = new ArrayList<>();
+  private final LentNames names = new LentNames(machine, log::add);
   private final List<LentNames.Name> dropped = new ArrayList<>();
   private final CompletableFuture<Void> drop = new CompletableFuture<>();
   private final LentNames.Name name;
@@ -31,6 +33,12 @@ final class LentNamesTest {
     private long millis;
     private long runsFromMillis = Long.MAX_VALUE;
     private boolean runnable = true;
+    private long shownFromMillis;
+
+    @Override
+    public boolean showsThreads() {
+      return millis >= shownFromMillis;
+    }
 
     @Override
     public long tickNanos() {
@@ -45,7 +53,8 @@ final class LentNamesTest {
 
     @Override
     public long ranNanos(int thread) {
-      return TimeUnit.MILLISECONDS.toNanos(500 + Math.max(0, millis - runsFromMillis));
+      long ran = 500 + Math.max(0, millis - runsFromMillis);
+      return showsThreads() ? TimeUnit.MILLISECONDS.toNanos(ran) : 0;
     }
   }
 
@@ -56,6 +65,10 @@ final class LentNamesTest {
 
   private void lend() {
     names.lend(THREAD, name).orElseThrow().run();
+  }
+
+  private void assertLogged(String words) {
+    assertTrue(log.size() == 1 && log.getFirst().contains(words), log::toString);
   }
 
   /// Give or take some ticks, but never less.
@@ -109,6 +122,7 @@ final class LentNamesTest {
     drop.complete(null);
 
     assertWaits(230, MARK);
+    assertLogged("was taken");
     assertEquals(List.of(name), dropped);
   }
 
@@ -117,7 +131,31 @@ final class LentNamesTest {
     lend();
 
     assertWaits(1_000, MARK);
+    assertLogged("not been taken");
     assertEquals(List.of(name), dropped);
+  }
+
+  @Test
+  void aNoticeThatFailsTakesNothing() {
+    lend();
+    drop.completeExceptionally(new IOException("no memory"));
+    assertWaits(1_000, MARK);
+    assertLogged("no memory");
+  }
+
+  @Test
+  void aTimeThatCouldNotBeReadIsNoSignOfRunning() {
+    lend();
+    machine.shownFromMillis = machine.millis + 50;
+    drop.complete(null);
+    assertWaits(230, MARK);
+  }
+
+  @Test
+  void nothingIsLentWhereThreadsAreNotShown() {
+    machine.shownFromMillis = Long.MAX_VALUE;
+    assertEquals(Optional.empty(), new LentNames(machine, log::add).lend(THREAD, name));
+    assertLogged("/proc");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Against the kernel.
 @EnabledOnOs(OS.LINUX)
@@ -36,6 +37,27 @@ final class SchedulerTest {
     assertFalse(scheduler.runnable((int) ProcessHandle.current().pid()));
     assertFalse(scheduler.runnable(Integer.MAX_VALUE));
     assertEquals(0, scheduler.ranNanos(Integer.MAX_VALUE));
+  }
+
+  @Test
+  void aThreadThatIsHiddenMayBeWaiting(@TempDir Path empty) {
+    assertTrue(new Scheduler(empty).runnable((int) ProcessHandle.current().pid()));
+  }
+
+  @Test
+  void threadsAreShownOnlyWithTheirTimesAndOurNumbers(@TempDir Path proc) throws IOException {
+    assertTrue(scheduler.showsThreads());
+    Scheduler other = new Scheduler(proc);
+    assertFalse(other.showsThreads());
+    String own = Long.toString(ProcessHandle.current().pid());
+    Path times = Files.createDirectories(proc.resolve(own, "task", own)).resolve("schedstat");
+    Path self = Files.createSymbolicLink(proc.resolve("self"), Path.of(own));
+    assertFalse(other.showsThreads());
+    Files.writeString(times, "5 0 1");
+    assertTrue(other.showsThreads());
+    Files.delete(self);
+    Files.createSymbolicLink(self, Files.createDirectory(proc.resolve('1' + own)));
+    assertFalse(other.showsThreads());
   }
 
   @Test

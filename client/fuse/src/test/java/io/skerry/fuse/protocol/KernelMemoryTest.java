@@ -24,12 +24,14 @@ final class KernelMemoryTest {
           77, 5, 5, 0100644, 1, 1, 1, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
 
   private final Sink sink = new Sink();
-  private final KernelMemory memory = new KernelMemory(sink);
+  private final KernelMemory memory = new KernelMemory(sink, () -> sink.now);
   private final Reply reply = new Reply(MemorySegment.ofArray(new byte[4096]), Duration.ZERO);
 
   /// Remembers what is written.
   private static final class Sink implements Wire {
     private final List<MemorySegment> written = new ArrayList<>();
+    private long now = System.nanoTime();
+    private long writeNanos;
 
     @Override
     public long read(MemorySegment request) {
@@ -38,6 +40,7 @@ final class KernelMemoryTest {
 
     @Override
     public boolean write(MemorySegment answer) {
+      now += writeNanos;
       return written.add(MemorySegment.ofArray(answer.toArray(ValueLayout.JAVA_BYTE)));
     }
 
@@ -66,17 +69,16 @@ final class KernelMemoryTest {
   @Test
   void attributesAreKeptForWhatIsLeftOfTheirTime() throws IOException {
     reply.clear(memory.moment());
-    long until = System.nanoTime() + 200_000_000;
-    reply.keepAttributes(until);
+    long until = later();
+    reply.keepAttributes(9, until);
     reply.entry(9, FILE);
+    sink.now = until - 200;
     memory.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ENTRY_NANOS));
-    int nanos = sink.nanos(ATTRIBUTE_NANOS);
-    long left = until - System.nanoTime();
-    assertTrue(nanos >= left && nanos <= 200_000_000, () -> "kept for " + nanos + " ns");
+    assertEquals(200, sink.nanos(ATTRIBUTE_NANOS));
 
     reply.clear(memory.moment());
-    reply.keepAttributes(later());
+    reply.keepAttributes(9, later());
     reply.known(FILE);
     memory.send(sink, reply, 6, 0);
     assertTrue(sink.nanos(KNOWN_NANOS) > 0);
@@ -90,14 +92,14 @@ final class KernelMemoryTest {
   @Test
   void anAnswerThatATakingBackHasOvertakenAllowsNothing() throws IOException {
     reply.clear(memory.moment());
-    reply.keepAttributes(later());
+    reply.keepAttributes(9, later());
     reply.entry(9, FILE);
     memory.takeBack();
     memory.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ATTRIBUTE_NANOS));
 
     reply.clear(memory.moment());
-    reply.keepAttributes(System.nanoTime() - 1);
+    reply.keepAttributes(9, System.nanoTime() - 1);
     reply.known(FILE);
     assertFalse(reply.keeps());
   }
@@ -107,7 +109,9 @@ final class KernelMemoryTest {
     List<Integer> told = new ArrayList<>();
     for (boolean overtaken : List.of(false, true)) {
       reply.clear(memory.moment());
-      reply.entry(9, FILE).keepName(Duration.ofNanos(77), () -> told.add(sink.nanos(ENTRY_NANOS)));
+      reply
+          .entry(9, FILE)
+          .keepName(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
       if (overtaken) {
         memory.takeBack();
       }
@@ -115,6 +119,27 @@ final class KernelMemoryTest {
     }
 
     assertEquals(List.of(77, 0), told);
+  }
+
+  @Test
+  void anAnswerThatHasOutlivedItsLeaseAllowsNothing() throws IOException {
+    reply.keepAttributes(9, later());
+    reply.entry(9, FILE).keepName(Duration.ofNanos(77), later(), () -> {});
+    sink.now = later();
+    memory.send(sink, reply, 5, 0);
+    assertEquals(1, sink.written.size());
+    assertEquals(0, sink.nanos(ENTRY_NANOS));
+    assertEquals(0, sink.nanos(ATTRIBUTE_NANOS));
+  }
+
+  @Test
+  void attributesThatWereLongOnTheirWayAreTakenBack() throws IOException {
+    reply.keepAttributes(9, later());
+    reply.known(FILE);
+    sink.writeNanos = TimeUnit.MILLISECONDS.toNanos(150);
+    memory.send(sink, reply, 5, 0);
+    assertEquals(2, sink.written.size());
+    assertEquals(9, sink.written.getLast().get(Layouts.LONG, 16));
   }
 
   @Test
