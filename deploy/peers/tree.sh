@@ -12,7 +12,6 @@ if [ ! -s "$A" ]; then
   done
   tar cf "$A" -C "$PEERS_WORK" tree && rm -rf "$T"
 fi
-took() { local a; a=$(now_ms); "$@" >/dev/null || return 1; awk -v d=$(($(now_ms) - a)) 'BEGIN{printf " %.2f", d/1000}'; }
 for round in $(seq "${2:-3}"); do
   mkdir "$M/tree-$round" || exit 1
   echo "tree_unpack_list_list_remove_s$(took tar xf "$A" --no-same-owner -C "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took rm -r "$M/tree-$round")"

@@ -26,7 +26,8 @@ public final class KeptFiles {
   /// A file as it is now.
   ///
   /// @param bare whether it is known to have no extended attributes
-  public record Remembered(KeptStatus kept, boolean bare) {}
+  /// @param marks as of a {@link Place}, for its name and its attributes
+  public record Remembered(KeptStatus kept, boolean bare, List<Long> marks) {}
 
   /// That a name leads to an inode. It stays so for 300 ms at least, unless the {@link
   /// AnswerKeeper} is first asked to forget one of the marks.
@@ -56,6 +57,13 @@ public final class KeptFiles {
   /// that {@link FileSystem#find} has found it is known while names come and go in there.
   public Optional<Place> place(String path) throws SkerryException {
     return calls.place(CheckedPaths.settable(path));
+  }
+
+  /// Brings so many entries of a directory into memory by one call, as far as they are delegated.
+  ///
+  /// @param after the name before the first of them
+  public void listAhead(String directory, String after, int count) throws SkerryException {
+    calls.list(CheckedPaths.settable(directory), after, count);
   }
 
   /// Opens a file that will probably be wanted.

@@ -167,7 +167,10 @@ class MountForOthersTest {
         """
             .formatted(STRANGER);
 
-    assertEquals("0", MountScene.python(mount("admin"), script));
+    Path folder = mount("admin");
+    assertEquals("0", MountScene.python(folder, script));
+    assertEquals("open", MountScene.shell(folder, "ls closed"));
+    assertEquals(0, MountRequests.count(folder, "READDIRPLUS"), "nor those of listings");
   }
 
   /// Who reads a file that somebody else writes does not take the writing over.

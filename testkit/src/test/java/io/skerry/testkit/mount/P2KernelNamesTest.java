@@ -23,7 +23,7 @@ class P2KernelNamesTest extends MountScene {
 
   private Path folder = Path.of("");
 
-  private interface Change {
+  interface Change {
     void make() throws IOException;
   }
 
@@ -77,11 +77,15 @@ class P2KernelNamesTest extends MountScene {
   }
 
   private void assertEnds(String top, Change change) throws Exception {
-    Path file = folder.resolve(top + "/b/file");
+    assertEnds(folder, folder.resolve(top + "/b/file"), change);
+  }
+
+  /// @param file three names below the folder of a mount
+  static void assertEnds(Path folder, Path file, Change change) throws Exception {
     await()
         .atMost(Duration.ofSeconds(40))
         .pollInterval(Duration.ofMillis(1))
-        .until(() -> lookups(file) < 2 * LOOKS);
+        .until(() -> lookups(folder, file) < 2 * LOOKS);
     FutureTask<Boolean> foundAfterwards =
         new FutureTask<>(
             () -> {
@@ -92,10 +96,10 @@ class P2KernelNamesTest extends MountScene {
     while (!foundAfterwards.isDone()) {
       var _ = Files.isRegularFile(file);
     }
-    assertFalse(foundAfterwards.get(), top);
+    assertFalse(foundAfterwards.get(), file.toString());
   }
 
-  private long lookups(Path file) throws IOException {
+  private static long lookups(Path folder, Path file) throws IOException {
     long before = MountRequests.count(folder, "LOOKUP");
     for (int i = 0; i < LOOKS; i++) {
       assertTrue(Files.isRegularFile(file));

@@ -82,6 +82,16 @@ class P2KeptFilesTest {
   }
 
   @Test
+  void entriesAreFetchedAheadFromAnyName() throws Exception {
+    eventually(
+        () -> {
+          bob.files().kept().listAhead(directory, "b", 2);
+          return known("c") && known("d");
+        });
+    assertFalse(known("b") || known("e"));
+  }
+
+  @Test
   void everyChangeOfAnEntryOrOfTheWayThereEndsIt() throws Throwable {
     ends("a", () -> changing.rename(at("a"), at("moved"), false));
     ends("b", () -> changing.rename(at("moved"), at("b"), true));

@@ -124,19 +124,6 @@ public final class Delegations implements AutoCloseable {
     return ask(scope, asker, kind, question);
   }
 
-  /// The answer if it is in memory.
-  Optional<Message> remembered(String name, Asker asker, Message question) {
-    Scope scope = scopes.get(name);
-    if (scope == null) {
-      return Optional.empty();
-    }
-    Optional<Message> known = scope.cache().find(asker.key(question));
-    if (known.isPresent() && nearServer(name, asker).isEmpty()) {
-      scope.line().wanted();
-    }
-    return known;
-  }
-
   /// Whether answers about a namespace are being delegated from far away.
   boolean far(String name, Asker asker) {
     Scope scope = scopes.get(name);
@@ -265,7 +252,9 @@ public final class Delegations implements AutoCloseable {
       return Optional.empty();
     }
     Optional<KeptAnswers.Lent> lent = scope.cache().lend(asker.key(question));
-    lent.ifPresent(any -> scope.line().wanted());
+    if (lent.isPresent() && nearServer(name, asker).isEmpty()) {
+      scope.line().wanted();
+    }
     return lent.map(
         it -> new KeptAnswers.Lent(it.answer(), it.marks(), byNanoTime(it.untilNanos())));
   }

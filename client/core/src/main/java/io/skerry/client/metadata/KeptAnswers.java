@@ -97,9 +97,13 @@ final class KeptAnswers {
     }
   }
 
+  /// The newest that answers a question.
   Optional<Kept> get(AnswerKey key) {
-    for (Kept kept : about(key.topic())) {
-      if (kept.key.equals(key)) {
+    List<Kept> about = about(key.topic());
+    for (int i = about.size() - 1; i >= 0; i--) {
+      Kept kept = about.get(i);
+      if (kept.key.asker().equals(key.asker())
+          && Questions.answers(kept.question(), kept.answer, key.question())) {
         if (!kept.used) {
           kept.used = true;
         }
@@ -118,8 +122,12 @@ final class KeptAnswers {
   ///
   /// @param on marks that it hangs on; none if it is not delegated
   void put(AnswerKey key, Message answer, List<Long> on, Term term) {
-    get(key).ifPresent(this::remove);
     Kept kept = new Kept(key, answer, term, on.size());
+    for (Kept last : about(kept.topic)) {
+      if (last.key.equals(key)) {
+        remove(last);
+      }
+    }
     if (kept.bytes + MARK_BYTES * on.size() > bytesMax / SHARE_MAX) {
       return;
     }

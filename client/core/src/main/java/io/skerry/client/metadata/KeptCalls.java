@@ -5,6 +5,7 @@ import io.skerry.client.KeptFiles;
 import io.skerry.client.KeptStatus;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.StatReply;
@@ -37,18 +38,20 @@ public final class KeptCalls {
   /// Only what is delegated, never an answer of some age.
   public Optional<KeptFiles.Remembered> stat(RemotePath path) {
     StatRequest request = StatRequest.newBuilder().setFile(path.reference()).build();
-    Optional<Message> known =
-        memory.flatMap(kept -> kept.remembered(path.namespace(), asker, request));
-    if (!(known.orElse(null) instanceof StatReply reply) || reply.getAbsent() || path.pinned()) {
+    Optional<KeptAnswers.Lent> lent =
+        memory.flatMap(kept -> kept.lend(path.namespace(), asker, request));
+    if (lent.isEmpty()
+        || !(lent.get().answer() instanceof StatReply reply)
+        || reply.getAbsent()
+        || path.pinned()) {
       return Optional.empty();
     }
-    long until = untilNanos(path, request, reply);
-    if (until - System.nanoTime() <= 0) {
-      return Optional.empty();
-    }
-    KeptStatus kept = new KeptStatus(StatusTranslation.status(path, reply.getAttributes()), until);
     return Optional.of(
-        new KeptFiles.Remembered(kept, reply.getAttributes().getNoExtendedAttributes()));
+        new KeptFiles.Remembered(
+            new KeptStatus(
+                StatusTranslation.status(path, reply.getAttributes()), lent.get().untilNanos()),
+            reply.getAttributes().getNoExtendedAttributes(),
+            lent.get().marks()));
   }
 
   /// Only what is delegated, too.
@@ -68,6 +71,18 @@ public final class KeptCalls {
     List<Long> marks =
         lent.get().marks().stream().filter(it -> it != inode || !reply.hasDelegated()).toList();
     return Optional.of(new KeptFiles.Place(inode, marks, lent.get().untilNanos()));
+  }
+
+  /// Does nothing if there is no memory.
+  public void list(RemotePath directory, String after, int count) throws SkerryException {
+    if (memory.isPresent()) {
+      ListRequest request = NamespaceCalls.listing(directory, after).setLimit(count).build();
+      try {
+        var unused = memory.get().askAnew(directory.namespace(), asker, Cacheable.LIST, request);
+      } catch (CallFailedException e) {
+        throw e.about(directory.toString());
+      }
+    }
   }
 
   /// Empty if there is no memory.

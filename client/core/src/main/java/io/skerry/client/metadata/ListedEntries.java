@@ -4,7 +4,6 @@ import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.StatReply;
@@ -16,9 +15,6 @@ import java.util.Set;
 
 /// What a page says of each of its entries, as a stat of it would (ADR 0123).
 final class ListedEntries {
-  private static final boolean[] NOT_FOLLOWING = {false};
-  private static final boolean[] EITHER_WAY = {false, true};
-
   private ListedEntries() {}
 
   /// An answer that comes with a page.
@@ -31,7 +27,7 @@ final class ListedEntries {
     return page.hasDelegated() ? page.getDelegated() : page.getResting();
   }
 
-  /// Those that may be kept; of a symbolic link only for who does not follow it.
+  /// Those that may be kept.
   static List<Part> of(ListRequest request, ListReply page) {
     Set<Long> granted = new HashSet<>(grant(page).getInodesList());
     if (granted.isEmpty()
@@ -40,7 +36,7 @@ final class ListedEntries {
       return List.of();
     }
     List<Long> way = way(page, granted);
-    List<Part> parts = new ArrayList<>(2 * page.getEntriesCount());
+    List<Part> parts = new ArrayList<>(page.getEntriesCount());
     for (Entry entry : page.getEntriesList()) {
       Attributes attributes = entry.getAttributes();
       if (!granted.contains(attributes.getInode())) {
@@ -50,12 +46,9 @@ final class ListedEntries {
       marks.add(attributes.getInode());
       StatReply answer =
           StatReply.newBuilder().setAttributes(attributes).setIndex(page.getIndex()).build();
-      boolean link = attributes.getType() == FileType.SYMBOLIC_LINK;
-      for (boolean follow : link ? NOT_FOLLOWING : EITHER_WAY) {
-        FileRef.Builder child =
-            request.getDirectory().toBuilder().addNames(entry.getName()).setFollow(follow);
-        parts.add(new Part(StatRequest.newBuilder().setFile(child).build(), answer, marks));
-      }
+      FileRef.Builder child =
+          request.getDirectory().toBuilder().addNames(entry.getName()).setFollow(false);
+      parts.add(new Part(StatRequest.newBuilder().setFile(child).build(), answer, marks));
     }
     return parts;
   }

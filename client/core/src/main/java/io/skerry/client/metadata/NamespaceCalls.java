@@ -119,7 +119,7 @@ public final class NamespaceCalls {
     return page(directory, after, calls.query(directory, Cacheable.LIST, request));
   }
 
-  private static ListRequest.Builder listing(RemotePath directory, String after) {
+  static ListRequest.Builder listing(RemotePath directory, String after) {
     return ListRequest.newBuilder().setDirectory(directory.reference(Links.FOLLOW)).setAfter(after);
   }
 

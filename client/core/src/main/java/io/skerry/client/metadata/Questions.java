@@ -3,6 +3,7 @@ package io.skerry.client.metadata;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.StatReply;
@@ -61,6 +62,23 @@ final class Questions {
   static boolean follows(Message question) {
     FileRef file = file(question);
     return file == null || file.getFollow();
+  }
+
+  /// Whether the answer to one question does for another. What is no symbolic link is the same for
+  /// who would follow one.
+  static boolean answers(Message question, Message answer, Message other) {
+    if (question instanceof StatRequest stat
+        && !follows(stat)
+        && follows(other)
+        && answer instanceof StatReply found
+        && found.hasAttributes()
+        && found.getAttributes().getType() != FileType.SYMBOLIC_LINK) {
+      return stat.toBuilder()
+          .setFile(stat.getFile().toBuilder().setFollow(true))
+          .build()
+          .equals(other);
+    }
+    return question.equals(other);
   }
 
   /// The inode that an answer has found.

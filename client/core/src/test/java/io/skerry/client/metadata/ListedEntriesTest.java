@@ -2,8 +2,11 @@ package io.skerry.client.metadata;
 
 import static io.skerry.client.metadata.Asker.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
@@ -57,6 +60,26 @@ class ListedEntriesTest {
     answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
     now += LIFE.plusSeconds(9).toNanos();
     assertEquals(List.of("f5", "f6"), known());
+  }
+
+  @Test
+  void anEntryAnswersWhoFollowsLinksUnlessItIsOne() {
+    ListReply.Builder page = ListReply.newBuilder().setDelegated(on(2L, 4L, 5L, 6L));
+    page.addEntriesBuilder()
+        .setName("link")
+        .getAttributesBuilder()
+        .setInode(4)
+        .setType(FileType.SYMBOLIC_LINK);
+    answer(page);
+    assertTrue(known("link"));
+    assertFalse(cache.find(OWN.key(following("link").build())).isPresent());
+    assertTrue(cache.find(OWN.key(following("f5").build())).isPresent());
+    assertFalse(cache.find(OWN.key(following("f5").setRights(2).build())).isPresent());
+  }
+
+  private StatRequest.Builder following(String name) {
+    return StatRequest.newBuilder()
+        .setFile(directory.child(name).reference().toBuilder().setFollow(true));
   }
 
   @Test

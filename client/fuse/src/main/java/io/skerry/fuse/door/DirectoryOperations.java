@@ -16,12 +16,18 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Listings. A place in a listing is the number of entries before it; whoever goes back to the
 /// beginning gets a fresh one.
 final class DirectoryOperations {
+  /// Entries of the first answer, which shows whether a program looks at them, and of those that
+  /// are lent: it gets through so many before their time is over.
+  private static final int FEW = 128;
+
   private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
   private final OwnChanges changes;
   private final Lookahead ahead;
+  private final LentNames lent;
 
-  DirectoryOperations(OwnChanges changes, Lookahead ahead) {
+  DirectoryOperations(OwnChanges changes, Lookahead ahead, LentNames lent) {
+    this.lent = lent;
     this.changes = changes;
     this.ahead = ahead;
   }
@@ -35,7 +41,7 @@ final class DirectoryOperations {
     reply.opened(number, 0);
   }
 
-  void read(Surface surface, Node node, Operation.ReadDirectory read, Reply reply)
+  void read(Surface surface, Node node, Operation.ReadDirectory read, int thread, Reply reply)
       throws SkerryException, FuseFailure {
     Listing listing = listings.get(read.handle());
     if (listing == null) {
@@ -46,13 +52,22 @@ final class DirectoryOperations {
       if (read.offset() == 0) {
         ahead.listing(surface.files(), node);
       }
-      for (int given = 0; given < Listing.GIVEN_MAX && listing.hasNext(); given++) {
-        if (!write(surface, node, listing, read, reply)) {
-          return;
+      boolean lookedAt = !reply.mayBeStale() && listing.lookedAt();
+      if (lookedAt) {
+        listing.refill();
+      }
+      // Where rights differ the kernel was not told to ask for nodes.
+      boolean lends = lookedAt && read.plus();
+      LentEntries entries = new LentEntries(surface, node, read.size());
+      int most = lends || read.offset() == 0 ? FEW : Listing.GIVEN_MAX;
+      for (int given = 0; given < most && listing.hasNext(); given++) {
+        if (!(lends ? entries.add(listing) : write(surface, node, listing, read, reply))) {
+          break;
         }
         listing.named().ifPresent(entry -> ahead.listed(surface.files(), node, entry));
         listing.next();
       }
+      entries.write(lent, thread, reply);
     }
   }
 
@@ -65,7 +80,7 @@ final class DirectoryOperations {
     DirectoryEntry entry = listing.entry();
     if (read.plus()) {
       FileStatus status = listing.status();
-      if (status == null) {
+      if (status == null || !reply.mayBeStale()) {
         reply.noNode();
       } else {
         surface.entry(node, entry.name(), status, reply);

@@ -7,6 +7,8 @@ import io.skerry.fuse.tree.NodeTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -32,7 +34,16 @@ public final class KernelKeeper implements AnswerKeeper {
       nodes.all().forEach(this::forget);
     }
     inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::forget));
-    names.recall(inodes, name -> memory.dropName(name.parent(), name.text()));
+    names.recall(inodes, this::drop);
+  }
+
+  /// One after the other: each takes a thread.
+  private Future<?> drop(List<LentNames.Name> kept) {
+    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+    for (LentNames.Name name : kept) {
+      all = all.thenCompose(_ -> memory.dropName(name.parent(), name.text()));
+    }
+    return all;
   }
 
   /// Only if it may keep something: a notice also makes it ignore the size that it is being told,

@@ -15,13 +15,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Names of directories that the kernel keeps for a moment, so that it does not ask for each part
-/// of each path (ADR 0146). Who wants to change one waits until that moment is over. The kernel
-/// counts it from when the thread that has asked runs again, so that has to be found out.
+/// Names that the kernel keeps for a moment, so that it does not ask for each part of each path
+/// (ADR 0146) or each entry of a listing (ADR 0147). Who wants to change one waits until that
+/// moment is over. The kernel counts it from when the thread that has asked runs again, so that has
+/// to be found out.
 public final class LentNames {
   static final Duration TIME = Duration.ofMillis(20);
   static final int LOANS_MAX = 1_024;
@@ -46,6 +48,7 @@ public final class LentNames {
   private final boolean possible;
   private final List<Loan> loans = new ArrayList<>();
   private final Map<Integer, Loan> untaken = new ConcurrentHashMap<>();
+  private final AtomicLong receipts = new AtomicLong();
   private long sweptNanos;
 
   LentNames(Scheduler scheduler, Consumer<String> log) {
@@ -61,9 +64,17 @@ public final class LentNames {
   /// @param marks by which it is asked back
   record Name(long parent, String text, Node node, List<Long> marks) {}
 
+  /// @param number negative; the kernel is to hand it back after it has taken the names
+  /// @param sent to be run when the thread has been answered
+  record Receipt(long number, Runnable sent) {}
+
   private static final class Loan {
     private final int thread;
-    private final Name name;
+    private final List<Name> names;
+
+    /// 0 if none will come.
+    private final long receipt;
+
     private volatile boolean sent;
 
     /// Since when the kernel counts, at the latest.
@@ -72,9 +83,17 @@ public final class LentNames {
     /// What its thread had run when it was first looked at.
     private volatile OptionalLong ran = OptionalLong.empty();
 
-    Loan(int thread, Name name) {
+    Loan(int thread, List<Name> names, long receipt) {
       this.thread = thread;
-      this.name = name;
+      this.names = names;
+      this.receipt = receipt;
+    }
+
+    /// @param marks empty: any
+    List<Name> hangingOn(Set<Long> marks) {
+      return names.stream()
+          .filter(name -> marks.isEmpty() || !Collections.disjoint(marks, name.marks()))
+          .toList();
     }
 
     boolean over(long now) {
@@ -86,14 +105,33 @@ public final class LentNames {
   ///
   /// @return to be run when it has been; empty if the kernel may not keep the name
   Optional<Runnable> lend(int thread, Name name) {
-    if (!possible || thread <= 0) { // 0: all of another namespace of processes
+    return open(new Loan(thread, List.of(name), 0));
+  }
+
+  /// The same for entries of a listing. A thread may sleep or run for long while it takes these.
+  Optional<Receipt> lendListed(int thread, List<Name> names) {
+    long number = Long.MIN_VALUE | (receipts.incrementAndGet() << Integer.SIZE) | thread;
+    return names.isEmpty()
+        ? Optional.empty()
+        : open(new Loan(thread, names, number)).map(sent -> new Receipt(number, sent));
+  }
+
+  /// The kernel has handed back the number of a {@link Receipt}; its thread may have a newer one.
+  void received(long number) {
+    Loan loan = untaken.get((int) number);
+    if (loan != null && loan.receipt == number) {
+      taken(loan);
+    }
+  }
+
+  private Optional<Runnable> open(Loan loan) {
+    if (!possible || loan.thread <= 0) { // 0: all of another namespace of processes
       return Optional.empty();
     }
     long now = scheduler.tickNanos();
     if (sweepDue(now)) {
       untaken.values().forEach(this::look);
     }
-    Loan loan = new Loan(thread, name);
     synchronized (this) {
       loans.removeIf(old -> old.over(now));
       if (loans.size() >= LOANS_MAX) {
@@ -101,7 +139,7 @@ public final class LentNames {
       }
       loans.add(loan);
     }
-    untaken.put(thread, loan);
+    untaken.put(loan.thread, loan);
     return Optional.of(() -> loan.sent = true);
   }
 
@@ -131,6 +169,12 @@ public final class LentNames {
     if (!loan.sent || loan.taken.isPresent()) {
       return;
     }
+    if (loan.receipt != 0) {
+      if (scheduler.ended(loan.thread)) {
+        taken(loan);
+      }
+      return;
+    }
     long ran = scheduler.ranNanos(loan.thread);
     if (!scheduler.runnable(loan.thread) || ran - loan.ran.orElse(ran) > RAN_NANOS) {
       taken(loan);
@@ -143,9 +187,10 @@ public final class LentNames {
   /// sent yet must allow nothing.
   ///
   /// @param marks empty: all
-  /// @param drop takes a name from the kernel by force, if its thread gets no processor
-  void recall(List<Long> marks, Function<Name, Future<?>> drop) {
-    List<Loan> open = hanging(marks);
+  /// @param drop takes names from the kernel by force, if their thread gets no processor
+  void recall(List<Long> marks, Function<List<Name>, Future<?>> drop) {
+    Map<Loan, List<Name>> hanging = hanging(new HashSet<>(marks));
+    List<Loan> open = new ArrayList<>(hanging.keySet());
     if (open.isEmpty()) {
       return;
     }
@@ -158,11 +203,12 @@ public final class LentNames {
         break;
       }
       for (Loan loan : open) {
-        loan.name.node().forgetWalks();
+        List<Name> names = hanging.getOrDefault(loan, List.of());
+        names.forEach(name -> name.node().forgetWalks());
         look(loan);
         if (loan.taken.isEmpty()
             && now - began > STARVED_NANOS
-            && dropped.computeIfAbsent(loan, _ -> drop.apply(loan.name)).state()
+            && dropped.computeIfAbsent(loan, _ -> drop.apply(names)).state()
                 == Future.State.SUCCESS) {
           taken(loan);
         }
@@ -180,18 +226,20 @@ public final class LentNames {
           case RUNNING, CANCELLED -> "has not been taken from the kernel in time";
         };
     log.accept(
-        "thread %d was not seen to run; the name of inode %d %s"
-            .formatted(loan.thread, loan.name.node().inode(), outcome));
+        "thread %d was not seen to run; a name that it was given %s"
+            .formatted(loan.thread, outcome));
   }
 
-  private List<Loan> hanging(List<Long> marks) {
-    List<Loan> found;
-    synchronized (this) {
-      found = new ArrayList<>(loans);
+  private synchronized Map<Loan, List<Name>> hanging(Set<Long> marks) {
+    Map<Loan, List<Name>> found = new HashMap<>();
+    if (!loans.isEmpty()) {
+      long now = scheduler.tickNanos();
+      loans.removeIf(old -> old.over(now));
+      loans.stream()
+          .filter(loan -> loan.sent)
+          .forEach(loan -> found.put(loan, loan.hangingOn(marks)));
+      found.values().removeIf(List::isEmpty);
     }
-    Set<Long> asked = new HashSet<>(marks);
-    found.removeIf(
-        loan -> !loan.sent || (!asked.isEmpty() && Collections.disjoint(asked, loan.name.marks())));
     return found;
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
+import io.skerry.client.KeptFiles;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Reply.DirectoryEntry;
@@ -28,11 +29,19 @@ final class Listing {
   /// For so long what was fetched when the directory was opened does for its first reading.
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /// Fewer are not worth that a change waits.
+  private static final int SEARCHES_BEFORE_LOAN = 64;
+
+  /// Fetching so many again takes as long as looking at some dozens one by one.
+  private static final int REFILLED = 2_000;
+
   private final Surface surface;
   private final Node node;
   private final OwnChanges changes;
   private long filesBefore;
   private long namesBefore;
+  private int searchesBefore;
+  private long refilledUntil;
   private long begunNanos;
   private StepsBack<FileStatus> entries;
   private long position;
@@ -67,6 +76,8 @@ final class Listing {
     position = 0;
     filesBefore = files;
     namesBefore = names;
+    refilledUntil = 0;
+    searchesBefore = node.searches();
     begunNanos = System.nanoTime();
   }
 
@@ -97,6 +108,32 @@ final class Listing {
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED) { // who has opened it may read it
         throw e;
+      }
+    }
+  }
+
+  /// Whether entries are looked at while they are listed, and this mount changes none of their
+  /// names.
+  boolean lookedAt() {
+    return position > DOTS
+        && node.searches() - searchesBefore >= SEARCHES_BEFORE_LOAN
+        && changes.ofNames(node.id()) == namesBefore;
+  }
+
+  /// Fetches the next entries again if the library would have to ask for each: their page has come
+  /// before its lease, or has outlasted them in its memory.
+  void refill() throws SkerryException, FuseFailure {
+    FileStatus next = present();
+    if (next == null || namesOnly || position < refilledUntil) {
+      return;
+    }
+    KeptFiles kept = surface.files().kept();
+    if (kept.stat(surface.nodes().path(node, next.name())).isEmpty()) {
+      refilledUntil = position + REFILLED;
+      try {
+        kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);
+      } catch (SkerryException e) {
+        refilledUntil = Long.MAX_VALUE; // the listing goes on without; a look says what is wrong
       }
     }
   }

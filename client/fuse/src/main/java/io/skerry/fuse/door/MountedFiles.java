@@ -50,10 +50,10 @@ public final class MountedFiles implements RequestHandler {
     EarlyOpens early = new EarlyOpens();
     Lookahead ahead = new Lookahead(nodes, early, lookahead);
     opened = new OpenedFiles(nodes, early, log);
-    directories = new DirectoryOperations(changes, ahead);
+    lent = new LentNames(new Scheduler(), log);
+    directories = new DirectoryOperations(changes, ahead, lent);
     accounts = new Accounts(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
-    lent = new LentNames(new Scheduler(), log);
     tries = new SecondTries(nodes, opened);
     contents = new ContentOperations(opened, ahead, tries);
     own = face(skerry.files(), /* moment= */ -1);
@@ -67,6 +67,11 @@ public final class MountedFiles implements RequestHandler {
   @Override
   public void begin(boolean mapsDirectHandles) {
     contents.begin(mapsDirectHandles);
+  }
+
+  @Override
+  public boolean lendsListings() {
+    return callers.alike();
   }
 
   @Override
@@ -122,6 +127,7 @@ public final class MountedFiles implements RequestHandler {
 
   private void lookUp(Face face, Node parent, Operation.Lookup lookup, int thread, Reply reply)
       throws SkerryException, FuseFailure {
+    parent.searched();
     Optional<KeptStatus> held = tries.hold(thread, face.surface().files(), parent, lookup.name());
     if (held.isPresent()) {
       face.surface().entry(parent, lookup.name(), held.get(), reply);
@@ -142,7 +148,7 @@ public final class MountedFiles implements RequestHandler {
       if (found.isPresent() && found.get().inode() == node.inode()) {
         KeptFiles.Place place = found.get();
         lent.lend(thread, new LentNames.Name(parent.id(), name, node, place.marks()))
-            .ifPresent(sent -> reply.keepName(LentNames.TIME, place.untilNanos(), sent));
+            .ifPresent(sent -> reply.keepNames(LentNames.TIME, place.untilNanos(), sent));
       }
     }
   }
@@ -170,7 +176,7 @@ public final class MountedFiles implements RequestHandler {
       case Operation.Open open -> contents.open(surface, node, open, thread, reply);
       case Operation.Create create -> contents.create(surface, node, create, thread, reply);
       case Operation.OpenDirectory _ -> directories.open(surface, node, reply);
-      case Operation.ReadDirectory read -> directories.read(surface, node, read, reply);
+      case Operation.ReadDirectory read -> directories.read(surface, node, read, thread, reply);
     }
   }
 
@@ -195,6 +201,7 @@ public final class MountedFiles implements RequestHandler {
       throws SkerryException, FuseFailure {
     switch (operation) {
       case Operation.StatFileSystem _ -> own.attributes().room(reply);
+      case Operation.Forget _ when node < 0 -> lent.received(node);
       case Operation.Forget forget -> nodes.forget(node, forget.lookups());
       case Operation.BatchForget forget ->
           forget.nodes().forEach(each -> nodes.forget(each.node(), each.lookups()));

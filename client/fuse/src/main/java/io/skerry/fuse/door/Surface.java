@@ -159,11 +159,17 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
     return told;
   }
 
-  /// Answers with what a name leads to.
-  Node entry(Node parent, String name, KeptStatus found, Reply reply) {
+  /// Takes note of what a name leads to; the kernel must be told.
+  Node found(Node parent, String name, KeptStatus found) {
     Node node = nodes.lookedUp(parent, name, found.status());
     opened.of(node).ifPresent(file -> file.noticed(found.status()));
     nodes.remember(node, new Known(parent.id(), name, files, moment, found));
+    return node;
+  }
+
+  /// Answers with what a name leads to.
+  Node entry(Node parent, String name, KeptStatus found, Reply reply) {
+    Node node = found(parent, name, found);
     allow(node, found, reply);
     reply.entry(node.id(), attributes(node, found.status()));
     sizeIsTold(node, reply);

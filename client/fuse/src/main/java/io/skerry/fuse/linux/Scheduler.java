@@ -63,7 +63,8 @@ public class Scheduler {
     return stat.startsWith(") R", stat.lastIndexOf(')')); // its name may have brackets, too
   }
 
-  private static boolean ended(int thread) {
+  /// Whether there is certainly no such thread.
+  public boolean ended(int thread) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = Native.state(arena);
       return (int) POLICY.invokeExact(state, thread) < 0 && Native.errno(state) == Native.ESRCH;

@@ -117,7 +117,7 @@ public final class FuseServer {
                 + " is needed (Linux 5.4)");
       }
       handler.begin(offer.get().mapsDirectHandles());
-      offer.get().answer(reply, !staleness.isZero());
+      offer.get().answer(reply, !staleness.isZero(), handler.lendsListings());
       wire.write(reply.finished(header.unique(), 0));
       return true;
     } catch (FuseFailure e) {

@@ -76,7 +76,8 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   }
 
   /// @param namesMayBeKept whether entries of listings are of use after the listing
-  void answer(Reply reply, boolean namesMayBeKept) {
+  /// @param lendsListings whether they are at times that the mount chooses
+  void answer(Reply reply, boolean namesMayBeKept, boolean lendsListings) {
     long wanted =
         ASYNC_READ
             | POSIX_LOCKS
@@ -92,6 +93,8 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
             | MAPS_DIRECT_HANDLES;
     if (namesMayBeKept) {
       wanted |= READDIRPLUS | READDIRPLUS_AUTO;
+    } else if (lendsListings) {
+      wanted |= READDIRPLUS;
     }
     reply.int32(MAJOR).int32(Math.min(minor, MINOR));
     reply.int32(readAheadBytes).int32((int) (flags & wanted));

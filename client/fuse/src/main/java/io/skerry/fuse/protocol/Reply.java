@@ -4,6 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// The answer to one request, written from front to back. One for each thread, used again and
@@ -17,7 +19,7 @@ public final class Reply {
   private static final int PREFERRED_BYTES = 128 * 1024;
 
   private static final int ENTRY_BYTES = 128;
-  private static final int NAME_NANOS_AT = HEADER + 32;
+  private static final int NAME_NANOS_AT = 32;
   private static final int DIRENT_BYTES = 24;
   private static final int NAME_BYTES_MAX = 255;
 
@@ -42,6 +44,9 @@ public final class Reply {
   private Optional<Runnable> nameSent = Optional.empty();
 
   private long nameUntilNanos;
+
+  /// Where the nodes of a listing begin that it may keep with their names.
+  private final List<Long> listedAt = new ArrayList<>();
 
   /// @param out room for the largest answer
   /// @param staleness how long the kernel may answer from what it was told
@@ -70,6 +75,7 @@ public final class Reply {
     keptNode = 0;
     keptAt = 0;
     nameSent = Optional.empty();
+    listedAt.clear();
   }
 
   /// How often something had been taken back when the request came: {@link KernelMemory}.
@@ -85,15 +91,26 @@ public final class Reply {
     keptNode = node;
   }
 
-  /// The kernel may keep the name of the {@link #entry} that this answer is. Not beside staleness.
+  /// The kernel may keep the name of the {@link #entry} that this answer is, or all that was {@link
+  /// #listed}. Not beside staleness.
   ///
   /// @param time less than a second
   /// @param untilNanos of {@link System#nanoTime}; an answer that is sent later does not allow it
   /// @param sent is run when the kernel has the answer
-  public void keepName(Duration time, long untilNanos, Runnable sent) {
+  public void keepNames(Duration time, long untilNanos, Runnable sent) {
     nameUntilNanos = untilNanos;
-    out.set(Layouts.INT, NAME_NANOS_AT, time.toNanosPart());
+    keepNamesFor(time.toNanosPart());
     nameSent = Optional.of(sent);
+  }
+
+  private void keepNamesFor(int nanos) {
+    if (listedAt.isEmpty()) {
+      out.set(Layouts.INT, HEADER + NAME_NANOS_AT, nanos);
+    }
+    for (long at : listedAt) {
+      out.set(Layouts.INT, at + NAME_NANOS_AT, nanos);
+      out.set(Layouts.INT, at + NAME_NANOS_AT + Integer.BYTES, nanos); // of the attributes
+    }
   }
 
   /// Whether the kernel keeps everything for a while, whatever becomes of it.
@@ -121,7 +138,7 @@ public final class Reply {
       out.set(Layouts.INT, keptAt, left(nowNanos));
     }
     if (nameSent.isPresent() && nameUntilNanos - nowNanos <= 0) {
-      out.set(Layouts.INT, NAME_NANOS_AT, 0);
+      keepNamesFor(0);
     }
   }
 
@@ -134,7 +151,7 @@ public final class Reply {
       out.set(Layouts.INT, keptAt, 0);
     }
     if (nameSent.isPresent()) {
-      out.set(Layouts.INT, NAME_NANOS_AT, 0);
+      keepNamesFor(0);
     }
   }
 
@@ -288,7 +305,7 @@ public final class Reply {
   /// @return false if it does not fit; then nothing was written
   public boolean directoryEntry(DirectoryEntry entry, long next, int room) {
     byte[] name = entry.name().getBytes(StandardCharsets.UTF_8);
-    int padded = (DIRENT_BYTES + name.length + 7) & ~7;
+    int padded = padded(name);
     if (end - HEADER + padded > room) {
       return false;
     }
@@ -297,9 +314,25 @@ public final class Reply {
     return true;
   }
 
+  private static int padded(byte[] name) {
+    return (DIRENT_BYTES + name.length + 7) & ~7;
+  }
+
   /// Whether an entry with attributes fits, whatever its name.
   public boolean hasRoomForNode(int room) {
     return end - HEADER + ENTRY_BYTES + DIRENT_BYTES + NAME_BYTES_MAX + 1 <= room;
+  }
+
+  /// Stands before an entry of a directory that the kernel is to know without a lookup.
+  public void listed(long node, NodeAttributes attributes) {
+    listedAt.add(end);
+    entry(node, attributes);
+  }
+
+  /// Stands before an entry of a directory as a node without a type. The kernel shows the entry,
+  /// cannot use the node, and says at once that it forgets this number.
+  public void receipt(long number) {
+    int64(number).zeros(ENTRY_BYTES - Long.BYTES);
   }
 
   /// Stands before an entry of a directory of which the kernel is to look up nothing.
@@ -310,7 +343,12 @@ public final class Reply {
   /// What a directory shows of an entry.
   ///
   /// @param type as in `d_type`
-  public record DirectoryEntry(long inode, String name, int type) {}
+  public record DirectoryEntry(long inode, String name, int type) {
+    /// Of an answer, with a node before it.
+    public int bytesWithNode() {
+      return ENTRY_BYTES + padded(name.getBytes(StandardCharsets.UTF_8));
+    }
+  }
 
   /// Room of a file system.
   public Reply room(long blocks, long free, long files, int blockBytes) {

@@ -7,6 +7,11 @@ public interface RequestHandler {
   /// @param mapsDirectHandles whether programs can map what is opened as {@link OpenFlags#DIRECT}
   default void begin(boolean mapsDirectHandles) {}
 
+  /// Whether it may let the kernel keep entries of listings although nothing may be stale.
+  default boolean lendsListings() {
+    return false;
+  }
+
   /// Does what is asked and writes the answer, if the operation has one.
   ///
   /// @throws FuseFailure the answer is this error; what was written is dropped

@@ -36,6 +36,7 @@ public final class Node {
 
   private int mappers;
   private int walks;
+  private int searches;
 
   long lookups;
   int children;
@@ -97,7 +98,17 @@ public final class Node {
     return walks == times;
   }
 
-  /// That count begins anew.
+  /// Counts that a name was looked up in here.
+  public synchronized void searched() {
+    searches++;
+  }
+
+  /// That count; it wraps around.
+  public synchronized int searches() {
+    return searches;
+  }
+
+  /// The count of paths begins anew.
   public synchronized void forgetWalks() {
     walks = 0;
   }

@@ -33,6 +33,7 @@ final class LentNamesTest {
     private long millis;
     private long runsFromMillis = Long.MAX_VALUE;
     private boolean runnable = true;
+    private boolean ended;
     private long shownFromMillis;
 
     @Override
@@ -49,6 +50,11 @@ final class LentNamesTest {
     @Override
     public boolean runnable(int thread) {
       return runnable;
+    }
+
+    @Override
+    public boolean ended(int thread) {
+      return ended;
     }
 
     @Override
@@ -77,7 +83,7 @@ final class LentNamesTest {
     names.recall(
         List.of(marks),
         it -> {
-          dropped.add(it);
+          dropped.addAll(it);
           return drop;
         });
     long waited = machine.millis - began;
@@ -87,11 +93,11 @@ final class LentNamesTest {
   @Test
   void onlyWhatItHangsOnWaitsAndCoolsItDown() {
     lend();
-    names.asks(THREAD);
     assertFalse(name.node().walked(2));
     assertWaits(0, 4L);
     assertTrue(name.node().walked(2));
 
+    names.asks(THREAD);
     assertWaits(30, 4L, MARK);
     assertFalse(name.node().walked(2));
     assertWaits(0, MARK);
@@ -156,6 +162,34 @@ final class LentNamesTest {
     machine.shownFromMillis = Long.MAX_VALUE;
     assertEquals(Optional.empty(), new LentNames(machine, log::add).lend(THREAD, name));
     assertLogged("/proc");
+  }
+
+  private long lendListed() {
+    LentNames.Name other = new LentNames.Name(1, "b", name.node(), List.of(3L));
+    LentNames.Receipt receipt = names.lendListed(THREAD, List.of(other, name)).orElseThrow();
+    receipt.sent().run();
+    return receipt.number();
+  }
+
+  @Test
+  void aListingCountsFromItsReceiptOrTheEndOfItsThread() {
+    names.received(lendListed());
+    assertWaits(30, MARK);
+    var _ = lendListed();
+    machine.ended = true;
+    assertWaits(30, MARK);
+  }
+
+  @Test
+  void butNotFromAnOlderReceiptOrBecauseTheThreadSleeps() {
+    long older = lendListed();
+    names.asks(THREAD);
+    var _ = lendListed();
+    names.received(older);
+    machine.runnable = false;
+    drop.complete(null);
+    assertWaits(230, MARK);
+    assertEquals(List.of(name), dropped);
   }
 
   @Test

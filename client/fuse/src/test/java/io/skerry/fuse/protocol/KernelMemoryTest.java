@@ -111,7 +111,7 @@ final class KernelMemoryTest {
       reply.clear(memory.moment());
       reply
           .entry(9, FILE)
-          .keepName(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
+          .keepNames(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
       if (overtaken) {
         memory.takeBack();
       }
@@ -124,7 +124,7 @@ final class KernelMemoryTest {
   @Test
   void anAnswerThatHasOutlivedItsLeaseAllowsNothing() throws IOException {
     reply.keepAttributes(9, later());
-    reply.entry(9, FILE).keepName(Duration.ofNanos(77), later(), () -> {});
+    reply.entry(9, FILE).keepNames(Duration.ofNanos(77), later(), () -> {});
     sink.now = later();
     memory.send(sink, reply, 5, 0);
     assertEquals(1, sink.written.size());
@@ -140,6 +140,25 @@ final class KernelMemoryTest {
     memory.send(sink, reply, 5, 0);
     assertEquals(2, sink.written.size());
     assertEquals(9, sink.written.getLast().get(Layouts.LONG, 16));
+  }
+
+  @Test
+  void entriesOfAListingAreKeptWithTheirAttributesUnlessOvertaken() throws IOException {
+    Reply.DirectoryEntry entry = new Reply.DirectoryEntry(77, "f", 8);
+    for (int nanos : List.of(77, 0)) {
+      reply.clear(0);
+      for (int i = 0; i < 2; i++) {
+        reply.listed(9, FILE);
+        reply.directoryEntry(entry, i, 4096);
+      }
+      reply.keepNames(Duration.ofNanos(77), later(), () -> {});
+      memory.send(sink, reply, 5, 0);
+      for (int at : List.of(0, entry.bytesWithNode())) {
+        assertEquals(nanos, sink.nanos(at + ENTRY_NANOS));
+        assertEquals(nanos, sink.nanos(at + ATTRIBUTE_NANOS));
+      }
+      memory.takeBack();
+    }
   }
 
   @Test

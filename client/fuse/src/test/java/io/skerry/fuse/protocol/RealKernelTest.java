@@ -1,0 +1,79 @@
+package io.skerry.fuse.protocol;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.skerry.fuse.linux.MountPoint;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What lending names relies on, asked of Linux itself. It keeps all that it is told here.
+final class RealKernelTest {
+  private static final long RECEIPT = Long.MIN_VALUE | 7;
+  private static final int SECONDS = 60;
+
+  private final AtomicInteger lookups = new AtomicInteger();
+  private final CompletableFuture<Long> forgotten = new CompletableFuture<>();
+
+  private static NodeAttributes directory(long inode) {
+    return new NodeAttributes(
+        inode, 0, 0, 040755, 2, 0, 0, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
+  }
+
+  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
+    switch (operation) {
+      case Operation.GetAttributes _ -> reply.known(directory(header.node()));
+      case Operation.OpenDirectory _ -> reply.opened(1, 0);
+      case Operation.ReadDirectory read when read.offset() == 0 -> {
+        reply.listed(2, directory(2));
+        reply.directoryEntry(new Reply.DirectoryEntry(2, "a", 4), 1, read.size());
+        reply.receipt(RECEIPT);
+        reply.directoryEntry(new Reply.DirectoryEntry(3, "b", 4), 2, read.size());
+      }
+      case Operation.ReadDirectory _, Operation.ReleaseDirectory _ -> {}
+      case Operation.Forget _ -> forgotten.complete(header.node());
+      case Operation.Lookup _ -> {
+        lookups.incrementAndGet();
+        reply.entry(2, directory(2));
+      }
+      default -> throw new FuseFailure(Errno.ENOSYS);
+    }
+  }
+
+  private static void run(String script, Path folder) throws Exception {
+    Process process = new ProcessBuilder("sh", "-c", script, folder.toString()).start();
+    assertTrue(process.waitFor(SECONDS, TimeUnit.SECONDS));
+    assertEquals(0, process.exitValue(), script);
+  }
+
+  @Test
+  void aListingIsAcknowledgedAndItsNamesAreKeptUntilTheyAreDropped(@TempDir Path folder)
+      throws Exception {
+    assumeTrue(Files.exists(Path.of("/dev/fuse")), "skipped: /dev/fuse is missing here");
+    MountPoint point = new MountPoint(folder);
+    FuseServer server =
+        new FuseServer(point.mount("test", Set.of()), Duration.ofHours(1), this::handle, _ -> {});
+    try {
+      server.start(2);
+      run("test \"$(ls -m \"$0\")\" = 'a, b' && test -d \"$0/a\"", folder);
+      assertEquals(RECEIPT, forgotten.get(SECONDS, TimeUnit.SECONDS));
+      assertEquals(0, lookups.get());
+      server.memory().dropName(1, "a").get(SECONDS, TimeUnit.SECONDS);
+      run("test -d \"$0/a\"", folder);
+      assertEquals(1, lookups.get());
+    } finally {
+      point.unmount(/* lazily= */ true);
+      server.awaitEnd(Duration.ofSeconds(SECONDS));
+      server.close();
+    }
+  }
+}

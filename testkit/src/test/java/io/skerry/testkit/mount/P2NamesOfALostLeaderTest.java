@@ -1,0 +1,34 @@
+package io.skerry.testkit.mount;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The next leader knows nothing of the names that a kernel keeps (ADR 0146).
+@LentCluster
+class P2NamesOfALostLeaderTest {
+  @Test
+  void theyAreNotLentAgain(LocalCluster cluster, @TempDir Path home) throws Exception {
+    MountProcess.assumePossible();
+    try (Skerry alice = cluster.connect("alice");
+        MountProcess mount =
+            MountProcess.start(cluster, "alice", "/demo", home.resolve("mount"), home)) {
+      Path folder = mount.folder();
+      String leader = cluster.awaitLeader(1);
+      P2KernelNamesTest.assertEnds(
+          folder,
+          Files.createFile(Files.createDirectories(folder.resolve("a/b")).resolve("file")),
+          () -> {
+            cluster.kill(leader);
+            alice.files().rename("/demo/a/b", "/demo/a/c", false);
+          });
+      assertTrue(Files.isRegularFile(folder.resolve("a/c/file")));
+    }
+  }
+}
