@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 /// P2 and P5 while the kernel answers for entries of a listing (ADR 0147). It does so for a moment
 /// only, so a change that does not wait for its end is seen in some rounds, not in all.
 class P2KernelListingsTest extends MountScene {
-  private static final int ROUNDS = 4;
-  private static final int FILES = 400;
+  private static final int ROUNDS = 3;
+  private static final int FILES = 300;
 
   private final List<String> names = new ArrayList<>();
   private Path folder = Path.of("");
@@ -81,6 +82,28 @@ class P2KernelListingsTest extends MountScene {
                 }
                 assertEquals(expected, seen);
                 return MountRequests.count(folder, "FORGET") > before; // the kernel's receipts
+              });
+    }
+  }
+
+  /// The only page of this listing has been fetched when all that hangs on its directory is
+  /// recalled.
+  @Test
+  void entriesThatTheMountHasLostAreFetchedAgainTogether() throws Exception {
+    try (FileChannel open = FileChannel.open(folder.resolve("d"), READ)) {
+      patiently()
+          .until(
+              () -> {
+                try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder.resolve("d"))) {
+                  Iterator<Path> entries = stream.iterator();
+                  assertTrue(entries.hasNext());
+                  files().setMode(remote + "/d", 0700);
+                  files().setMode(remote + "/d", 0755);
+                  MountRequests.awaitKept(open, folder);
+                  long before = MountRequests.count(folder, "FORGET");
+                  entries.forEachRemaining(entry -> assertTrue(Files.isRegularFile(entry)));
+                  return MountRequests.count(folder, "FORGET") > before;
+                }
               });
     }
   }

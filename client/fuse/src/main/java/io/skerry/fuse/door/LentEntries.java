@@ -1,5 +1,6 @@
 package io.skerry.fuse.door;
 
+import io.skerry.client.FileStatus;
 import io.skerry.client.KeptFiles;
 import io.skerry.client.SkerryException;
 import io.skerry.fuse.protocol.Reply;
@@ -37,17 +38,16 @@ final class LentEntries {
     }
     Optional<KeptFiles.Remembered> now =
         surface.files().kept().stat(surface.nodes().path(directory, entry.name()));
-    items.add(new Item(entry, listing.position() + 1, now.filter(this::closed)));
+    items.add(new Item(entry, listing.position() + 1, now.filter(this::lendable)));
     return true;
   }
 
-  /// Of an open file the kernel may have to drop pages before it is told a size.
-  private boolean closed(KeptFiles.Remembered file) {
-    return surface
-        .nodes()
-        .ofInode(file.kept().status().inode())
-        .flatMap(surface.opened()::of)
-        .isEmpty();
+  /// Not with several names: a file is reached by the one that was looked up last. Nor while it is
+  /// open: the kernel may have to drop pages before it is told a size.
+  private boolean lendable(KeptFiles.Remembered file) {
+    FileStatus status = file.kept().status();
+    return (status.isDirectory() || status.links() == 1)
+        && surface.nodes().ofInode(status.inode()).flatMap(surface.opened()::of).isEmpty();
   }
 
   void write(LentNames lent, int thread, Reply reply) {
