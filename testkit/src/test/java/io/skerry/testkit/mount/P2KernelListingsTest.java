@@ -86,6 +86,18 @@ class P2KernelListingsTest extends MountScene {
     }
   }
 
+  @Test
+  void aFileWithSeveralNamesIsNotLent() throws Exception {
+    for (int i = 0; i < FILES; i++) {
+      if (i % 10 != 0) {
+        files().createLink(remote + "/link" + i, at(names.get(i)));
+      }
+    }
+    for (int round = 0; round < ROUNDS; round++) {
+      assertEquals(1, Files.getAttribute(awaitLent(), "unix:nlink"));
+    }
+  }
+
   /// The only page of this listing has been fetched when all that hangs on its directory is
   /// recalled.
   @Test

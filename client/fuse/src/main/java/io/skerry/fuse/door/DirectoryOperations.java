@@ -25,8 +25,10 @@ final class DirectoryOperations {
   private final OwnChanges changes;
   private final Lookahead ahead;
   private final LentNames lent;
+  private final FailureLog failures;
 
-  DirectoryOperations(OwnChanges changes, Lookahead ahead, LentNames lent) {
+  DirectoryOperations(OwnChanges changes, Lookahead ahead, LentNames lent, FailureLog failures) {
+    this.failures = failures;
     this.lent = lent;
     this.changes = changes;
     this.ahead = ahead;
@@ -53,8 +55,8 @@ final class DirectoryOperations {
         ahead.listing(surface.files(), node);
       }
       boolean lookedAt = !reply.mayBeStale() && listing.lookedAt();
-      if (lookedAt) {
-        listing.refill();
+      if (lookedAt && listing.hasNext()) {
+        refill(listing);
       }
       // Where rights differ the kernel was not told to ask for nodes.
       boolean lends = lookedAt && read.plus();
@@ -68,6 +70,14 @@ final class DirectoryOperations {
         listing.next();
       }
       entries.write(lent, thread, reply);
+    }
+  }
+
+  private void refill(Listing listing) throws FuseFailure {
+    try {
+      listing.refill();
+    } catch (SkerryException e) {
+      failures.passedOver("entries of a listing are asked for one by one", e);
     }
   }
 

@@ -54,11 +54,18 @@ final class FailureLog {
   void failed(Operation operation, SkerryException failure) {
     Errno errno = Errors.errno(failure.errorCode());
     if (UNEXPLAINED.contains(errno)) {
-      // Names of files may have line breaks.
-      String reason =
-          String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-      sparingly(failure.errorCode(), "failed, " + line(operation, errno, reason));
+      sparingly(failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));
     }
+  }
+
+  /// A failure of which no program is told.
+  void passedOver(String consequence, SkerryException failure) {
+    sparingly(failure.errorCode(), consequence + ": " + reason(failure));
+  }
+
+  /// Names of files may have line breaks.
+  private static String reason(SkerryException failure) {
+    return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
   }
 
   private synchronized void sparingly(ErrorCode code, String line) {

@@ -38,7 +38,7 @@ final class LentEntries {
     }
     Optional<KeptFiles.Remembered> now =
         surface.files().kept().stat(surface.nodes().path(directory, entry.name()));
-    items.add(new Item(entry, listing.position() + 1, now.filter(this::lendable)));
+    items.add(new Item(entry, listing.position() + 1, now));
     return true;
   }
 
@@ -59,7 +59,7 @@ final class LentEntries {
     long began = System.nanoTime();
     long left = Long.MAX_VALUE;
     for (Item item : items) {
-      if (item.now().isPresent()) {
+      if (item.now().filter(this::lendable).isPresent()) {
         KeptFiles.Remembered file = item.now().get();
         String name = item.entry().name();
         Node node = surface.found(directory, name, file.kept());

@@ -129,12 +129,9 @@ final class Listing {
     }
     KeptFiles kept = surface.files().kept();
     if (kept.stat(surface.nodes().path(node, next.name())).isEmpty()) {
+      refilledUntil = Long.MAX_VALUE; // a failure may have taken long, and is not repeated
+      kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);
       refilledUntil = position + REFILLED;
-      try {
-        kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);
-      } catch (SkerryException e) {
-        refilledUntil = Long.MAX_VALUE; // the listing goes on without; a look says what is wrong
-      }
     }
   }
 

@@ -51,9 +51,9 @@ public final class MountedFiles implements RequestHandler {
     Lookahead ahead = new Lookahead(nodes, early, lookahead);
     opened = new OpenedFiles(nodes, early, log);
     lent = new LentNames(new Scheduler(), log);
-    directories = new DirectoryOperations(changes, ahead, lent);
     accounts = new Accounts(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
+    directories = new DirectoryOperations(changes, ahead, lent, failures);
     tries = new SecondTries(nodes, opened);
     contents = new ContentOperations(opened, ahead, tries);
     own = face(skerry.files(), /* moment= */ -1);

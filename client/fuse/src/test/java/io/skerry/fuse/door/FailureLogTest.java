@@ -33,6 +33,14 @@ final class FailureLogTest {
   }
 
   @Test
+  void whatNoProgramIsToldStandsThereThoughItIsOrdinary() {
+    for (int i = 0; i < 2; i++) {
+      log.passedOver("slower", SkerryException.of(ErrorCode.PERMISSION_DENIED, "/a\nb"));
+    }
+    assertEquals(List.of("slower: /a?b: Permission denied"), lines);
+  }
+
+  @Test
   void anErrorThatGoesOnIsCountedBetweenItsLines() {
     log.failed(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
     for (int i = 0; i < 3; i++) {
