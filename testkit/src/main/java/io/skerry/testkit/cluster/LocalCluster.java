@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -206,10 +207,13 @@ public final class LocalCluster implements AutoCloseable {
 
   /// The last lines of every log, for the message of a failed test.
   public String logTails() {
+    return logTails(servers.keySet());
+  }
+
+  /// The same of these servers.
+  public String logTails(Collection<String> names) {
     StringBuilder text = new StringBuilder();
-    for (ServerProcess server : servers.values()) {
-      text.append("\n--- ").append(server.name()).append('\n').append(server.logTail());
-    }
+    names.forEach(name -> text.append("\n--- " + name + '\n').append(server(name).logTail()));
     return text.toString();
   }
 

@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 class P1MetadataServersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /// Beside other tests, six processes that start at once on two cores may take most of a minute.
+  private static final Duration RESTART = Duration.ofMinutes(2);
+
   private static final int WRITERS = 16;
   private static final String WRITTEN = "/demo/written";
 
@@ -187,17 +193,28 @@ class P1MetadataServersTest {
     cluster.killAll();
     assertFalse(cluster.servers().stream().anyMatch(ServerProcess::alive));
     names.forEach(cluster::restart);
+    eventually(cluster, names, () -> alice.files().stat(WRITTEN));
+    // An attempt that fails may have made the file.
+    eventually(
+        cluster,
+        names,
+        () -> Contents.overwrite(alice.files(), "/demo/after", Contents.of(7, 7_000)));
+  }
+
+  /// Says why the step failed last, and then what these servers have logged.
+  private static void eventually(LocalCluster cluster, List<String> names, ThrowingRunnable step) {
+    AtomicReference<String> why = new AtomicReference<>("the first attempt did not end");
     try {
       await()
-          .atMost(PATIENCE)
-          .ignoreExceptions()
-          .until(
-              () -> {
-                Contents.write(alice.files(), "/demo/after", Contents.of(7, 7_000));
-                return true;
-              });
+          .atMost(RESTART)
+          .ignoreExceptionsMatching(
+              failure -> {
+                why.set(failure.toString());
+                return failure instanceof IOException;
+              })
+          .untilAsserted(step);
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException(cluster.logTails(), e);
+      throw new IllegalStateException(why.get() + cluster.logTails(names), e);
     }
   }
 }
