@@ -29,7 +29,8 @@ final class FailureLog {
   private final Consumer<String> log;
   private final LongSupplier nanos;
   private final Set<String> said = ConcurrentHashMap.newKeySet();
-  private final Map<ErrorCode, Line> last = new EnumMap<>(ErrorCode.class);
+  private final Map<ErrorCode, Line> lastFailed = new EnumMap<>(ErrorCode.class);
+  private final Map<ErrorCode, Line> lastPassedOver = new EnumMap<>(ErrorCode.class);
 
   FailureLog(Consumer<String> log, LongSupplier nanos) {
     this.log = log;
@@ -54,13 +55,14 @@ final class FailureLog {
   void failed(Operation operation, SkerryException failure) {
     Errno errno = Errors.errno(failure.errorCode());
     if (UNEXPLAINED.contains(errno)) {
-      sparingly(failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));
+      sparingly(
+          lastFailed, failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));
     }
   }
 
   /// A failure of which no program is told.
   void passedOver(String consequence, SkerryException failure) {
-    sparingly(failure.errorCode(), consequence + ": " + reason(failure));
+    sparingly(lastPassedOver, failure.errorCode(), consequence + ": " + reason(failure));
   }
 
   /// Names of files may have line breaks.
@@ -68,7 +70,7 @@ final class FailureLog {
     return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
   }
 
-  private synchronized void sparingly(ErrorCode code, String line) {
+  private synchronized void sparingly(Map<ErrorCode, Line> last, ErrorCode code, String line) {
     long now = nanos.getAsLong();
     Line before = last.get(code);
     if (before != null && now - before.nanos() < PAUSE.toNanos()) {

@@ -41,6 +41,15 @@ final class FailureLogTest {
   }
 
   @Test
+  void whatNoProgramIsToldDoesNotHideTheReasonOfAnError() {
+    log.passedOver("slower", SkerryException.of(ErrorCode.SESSION_LOST, "/a"));
+    log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/b"));
+    assertEquals(
+        List.of("slower: /a: Session lost", "failed, answered by EIO: Sync: /b: Session lost"),
+        lines);
+  }
+
+  @Test
   void anErrorThatGoesOnIsCountedBetweenItsLines() {
     log.failed(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
     for (int i = 0; i < 3; i++) {
