@@ -1,6 +1,7 @@
 package io.skerry.metadata.raft;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /// How long a batch waits for callers who were just answered (ADR 0107). An entry costs as much as
 /// a dozen commands, and those who change many names send the next command at once: without waiting
@@ -13,9 +14,14 @@ final class Gathering {
 
   static final long PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(4);
 
+  /// Where processors are short, callers come back later and each entry takes time from them (ADR
+  /// 0148).
+  static final long CROWDED_PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(12);
+
   /// Of batches that go without waiting after one has waited in vain.
   static final int REST_MAX = 63;
 
+  private final LongPredicate crowded;
   private int present;
   private int expected;
   private long appliedNanos;
@@ -24,11 +30,16 @@ final class Gathering {
   private int rest;
   private int resting;
 
+  /// @param crowded whether processors are short at a time
+  Gathering(LongPredicate crowded) {
+    this.crowded = crowded;
+  }
+
   /// An entry has been applied.
   ///
   /// @param answered requests of clients in it
   /// @param waiting requests in the batch behind it so far
-  /// @param flightNanos from its proposal until now: no batch waits more than twice as long
+  /// @param flightNanos from its proposal until now
   void applied(int answered, int waiting, long flightNanos, long nowNanos) {
     present = waiting;
     expected = Math.min(COMMANDS_MAX, waiting + answered);
@@ -39,8 +50,15 @@ final class Gathering {
   /// Nanoseconds that a batch with so many requests should still wait for the next one; 0 if it
   /// should go.
   long patienceNanos(int requests, long nowNanos) {
-    long left = Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos) - (nowNanos - appliedNanos);
-    if (requests >= expected || resting > 0 || left <= 0) {
+    if (requests >= expected || resting > 0) {
+      return 0;
+    }
+    long patience =
+        crowded.test(nowNanos)
+            ? Math.min(CROWDED_PATIENCE_NANOS_MAX, 4 * flightNanos)
+            : Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos);
+    long left = patience - (nowNanos - appliedNanos);
+    if (left <= 0) {
       return 0;
     }
     waited = true;
