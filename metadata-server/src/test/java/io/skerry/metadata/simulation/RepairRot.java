@@ -32,9 +32,28 @@ final class RepairRot {
       return;
     }
     ChunkId chunk = chunks.get(random.nextInt(chunks.size())).id();
-    if (disks.of(node).chunks.contains(chunk) && files.goodElsewhere(node, chunk)) {
+    if (disks.of(node).chunks.contains(chunk)
+        && files.goodElsewhere(node, chunk)
+        && stripeBears(chunk)) {
       disks.of(node).rotten.add(chunk);
     }
+  }
+
+  /// A fragment that moves is given up at its old place without being read again at the new one. So
+  /// one that has rotted at either does not count.
+  private boolean stripeBears(ChunkId struck) {
+    return data.store().get(Chunk.key(files.whole(struck))).flatMap(Chunk::coded).stream()
+        .allMatch(
+            coded ->
+                coded.fragments().stream().filter(it -> !it.equals(struck) && sound(it)).count()
+                    >= coded.coding().data());
+  }
+
+  private boolean sound(ChunkId fragment) {
+    List<Disk> members =
+        files.group(fragment).members().stream().map(member -> disks.of(member.node())).toList();
+    return members.stream().anyMatch(disk -> disk.good(fragment))
+        && members.stream().noneMatch(disk -> disk.rotten.contains(fragment));
   }
 
   /// The node has read some of its chunks, and says what it has found.
