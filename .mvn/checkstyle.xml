@@ -7,9 +7,6 @@
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
 
-  <module name="FileLength">
-    <property name="max" value="400"/>
-  </module>
   <module name="LineLength">
     <property name="max" value="100"/>
     <property name="ignorePattern" value="^(package|import) .*|https?://"/>

@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.PeerIdentity;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -114,7 +115,7 @@ public record ClientConfig(
         "",
         CALL_TIMEOUT,
         PARALLELISM,
-        memoryBytesFor(Runtime.getRuntime().maxMemory()),
+        memoryBytesFor(HeapBudget.bytes()),
         0,
         Duration.ZERO,
         0,

@@ -82,6 +82,22 @@ public final class ClusterAdmin {
     return calls.policies().setHomeSite(namespace, site);
   }
 
+  /// Raises the replica count of namespaces that have no site constraint. Existing data is copied
+  /// in the background; [#health] reports the progress.
+  ///
+  /// @param namespaces must include all namespaces that have the same replica count, because they
+  ///   share placement groups
+  /// @param replicas the new count, 1 to 9
+  /// @param minReplicas replicas that must be durable before a write is acknowledged; 0 keeps the
+  ///   current value, but raises it to 2 if there are several replicas
+  /// @return the new settings of the first namespace
+  /// @throws SkerryException INVALID_ARGUMENT if the count is below the current one or above the
+  ///   number of running storage nodes, or if a namespace is missing from the list
+  public NamespaceStatus raiseReplicas(List<String> namespaces, int replicas, int minReplicas)
+      throws SkerryException {
+    return calls.policies().raiseReplicas(namespaces, replicas, minReplicas);
+  }
+
   /// Binds contents to other sites, or to other numbers of copies there. Returns at once, with the
   /// first namespace; [#health] shows how far they have moved.
   ///

@@ -206,7 +206,8 @@ final class RowDecoder {
         new ChunkId(r.getHigh(), r.getLow()),
         r.getNamespace(),
         r.getPg(),
-        r.getEpoch());
+        r.getEpoch(),
+        r.getWriteQuorum());
   }
 
   private static Row debt(DebtRow r) {

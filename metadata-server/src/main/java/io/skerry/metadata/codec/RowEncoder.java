@@ -156,6 +156,7 @@ final class RowEncoder {
         .setPg(r.pg())
         .setEpoch(r.epoch())
         .setNamespace(r.namespace())
+        .setWriteQuorum(r.writeQuorum())
         .build();
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Outcome;
@@ -35,6 +36,9 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sit
     List<Long> ids = new ArrayList<>();
     for (List<Integer> members : memberships) {
       requireStorageNodes(state, members);
+      if (obsolete(state, members.size())) {
+        continue;
+      }
       int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
       state.put(new PlacementGroup(id, 1, members).at(sites));
       ids.add((long) id);
@@ -43,6 +47,14 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sit
       MapVersions.bump(state);
     }
     return new Outcome.Done(ids, List.of());
+  }
+
+  /// Whether groups of this size were planned just before [RaiseReplicas] made them unnecessary.
+  private boolean obsolete(Overlay state, int size) {
+    List<Namespace> users = SiteRules.boundTo(state, sites);
+    return size < CreateNamespace.COPIES_DEFAULT
+        && !users.isEmpty()
+        && users.stream().allMatch(namespace -> namespace.policy().copies() > size);
   }
 
   static void requireStorageNodes(Overlay state, List<Integer> members) throws RejectedException {

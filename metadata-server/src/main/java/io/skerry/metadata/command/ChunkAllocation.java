@@ -62,7 +62,9 @@ final class ChunkAllocation {
       ChunkId chunk = ChunkId.of(cluster.incarnation(), space.group(), counter);
       int pg = group.map(PlacementGroup::id).orElse(Chunk.INLINE);
       int epoch = group.map(PlacementGroup::epoch).orElse(0);
-      state.put(new Allocation(demand.session(), chunk, namespace, pg, epoch));
+      state.put(
+          new Allocation(
+              demand.session(), chunk, namespace, pg, epoch, space.policy().minCopies()));
       chunks.add(chunk);
     }
     return chunks;
@@ -127,6 +129,10 @@ final class ChunkAllocation {
       return new RejectedException(
           ErrorCode.RETRY, "the cluster's map is still on its way to the group of the namespace");
     }
+    if (awaitsNewMembers(policy)) {
+      return new RejectedException(
+          ErrorCode.RETRY, "placement groups are still adding replicas; see skerry health");
+    }
     if (SiteRules.awaitsGroups(state, policy)) {
       return new RejectedException(
           ErrorCode.RETRY,
@@ -140,5 +146,17 @@ final class ChunkAllocation {
             + policy.minCopies()
             + " storage nodes that are up and have space; skerry health says which are full or"
             + " down");
+  }
+
+  /// Whether the replica count was just raised and repair has not yet enlarged any group.
+  private boolean awaitsNewMembers(Namespace.Policy policy) {
+    List<PlacementGroup> groups =
+        state.clusterMap().groups().stream()
+            .filter(group -> group.keeps(policy.copies(), policy.sites()))
+            .toList();
+    long up = state.clusterMap().nodes().stream().filter(it -> it.takesData() && it.up()).count();
+    return up >= policy.copies()
+        && !groups.isEmpty()
+        && groups.stream().allMatch(group -> group.members().size() < policy.minCopies());
   }
 }

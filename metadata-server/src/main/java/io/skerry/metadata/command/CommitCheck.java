@@ -45,8 +45,12 @@ record CommitCheck(StateReader state, long incarnation, Namespace.Policy policy)
     if (checksums.size() > 1) {
       throw tooFew(chunk, "receipts differ in their checksums");
     }
-    if (holders.size() < policy.minCopies()) {
-      String why = holders.size() + " members hold it, " + policy.minCopies() + " are needed";
+    int quorum =
+        allocation.writeQuorum() == 0
+            ? policy.minCopies()
+            : Math.min(allocation.writeQuorum(), policy.minCopies());
+    if (holders.size() < quorum) {
+      String why = holders.size() + " members hold it, " + quorum + " are needed";
       throw changed ? staleEpoch(chunk, group, why) : tooFew(chunk, why);
     }
     List<Integer> missing =

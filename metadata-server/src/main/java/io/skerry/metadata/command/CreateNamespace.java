@@ -32,8 +32,8 @@ public record CreateNamespace(
     Optional<Electorate> founders)
     implements Command {
   private static final int MODE_DEFAULT = 0755;
-  private static final int COPIES_DEFAULT = 3;
-  private static final int MIN_COPIES_DEFAULT = 2;
+  static final int COPIES_DEFAULT = 3;
+  static final int MIN_COPIES_DEFAULT = 2;
   static final int COPIES_MAX = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
 

@@ -57,11 +57,19 @@ public final class HealthCheck {
   /// @param debts copies still to be made
   /// @param divergent pairs of a placement group and a storage node that differ
   /// @param activities what the cluster does although nothing is wrong, a line each
+  /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
+  ///   status
   public record Report(
-      Status status, List<Problem> problems, long debts, long divergent, List<String> activities) {
+      Status status,
+      List<Problem> problems,
+      long debts,
+      long divergent,
+      List<String> activities,
+      List<String> warnings) {
     public Report {
       problems = List.copyOf(problems);
       activities = List.copyOf(activities);
+      warnings = List.copyOf(warnings);
     }
   }
 
@@ -124,7 +132,27 @@ public final class HealthCheck {
                 rows.unreported().stream().map(HealthCheck::unreported).distinct(),
                 NamespaceKeys.activities(rows, groups).stream())
             .flatMap(lines -> lines)
-            .toList());
+            .toList(),
+        warnings(rows));
+  }
+
+  private List<String> warnings(RootRows rows) {
+    List<String> warnings = new ArrayList<>();
+    if (groups.root().members().size() == 1) {
+      warnings.add("metadata has one replica; add two metadata servers to survive the loss of one");
+    }
+    for (var namespace : rows.namespaces()) {
+      if (namespace.policy().copies() == 1) {
+        warnings.add(
+            "namespace %s has one replica; add nodes, then see: skerry namespace %s --help"
+                .formatted(
+                    namespace.name(),
+                    namespace.policy().sites().anywhere() ? "replicas" : "sites"));
+      } else if (namespace.policy().minCopies() == 1) {
+        warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
+      }
+    }
+    return warnings;
   }
 
   private static void addLacking(long lacking, List<Problem> problems) {

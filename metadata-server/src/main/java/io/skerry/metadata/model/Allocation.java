@@ -9,9 +9,17 @@ import io.skerry.proto.types.InodeId;
 /// The right to write ({@link #handle}) is a row of its own only for a file that belongs to someone
 /// else: its owner may always write. The chunk id of what is no chunk is of group 0, which has
 /// none: namespace as incarnation (for keys with its highest bit set), inode or key as counter.
-public record Allocation(long session, ChunkId chunk, int namespace, int pg, int epoch)
-    implements Row {
+///
+/// @param writeQuorum replicas that the policy required when the chunk was allocated, so that
+///   raising the quorum does not fail uploads in progress; 0 if the row is not a replicated chunk
+public record Allocation(
+    long session, ChunkId chunk, int namespace, int pg, int epoch, int writeQuorum) implements Row {
   private static final long KEY = 1L << 47;
+
+  /// Creates a row without a write quorum.
+  public Allocation(long session, ChunkId chunk, int namespace, int pg, int epoch) {
+    this(session, chunk, namespace, pg, epoch, 0);
+  }
 
   public static RowKey<Allocation> key(long session, ChunkId chunk) {
     return new RowKey<>(

@@ -106,6 +106,11 @@ public record Namespace(
           bound);
     }
 
+    Policy withReplicas(int count, int quorum) {
+      return new Policy(
+          count, quorum, blockBytes, chunkBytes, inlineBytes, compression, coding, sites);
+    }
+
     Policy withInlineBytes(int changed) {
       return new Policy(
           copies, minCopies, blockBytes, chunkBytes, changed, compression, coding, sites);
@@ -239,6 +244,11 @@ public record Namespace(
   /// The same with as many copies as these sites have.
   public Namespace withSites(SiteCopies bound, int minCopies) {
     return with(policy.withSites(bound, minCopies), quota, trashSeconds);
+  }
+
+  /// Returns a copy with another replica count and write quorum.
+  public Namespace withReplicas(int count, int quorum) {
+    return with(policy.withReplicas(count, quorum), quota, trashSeconds);
   }
 
   public static RowKey<Namespace> key(int id) {

@@ -205,6 +205,11 @@ public record PlacementGroup(
         id, epoch + 1, where.ofCopies().size(), members, stripe, where, bound, closed);
   }
 
+  /// Returns the next epoch, with the same members and another target replica count.
+  public PlacementGroup withReplicas(int count) {
+    return new PlacementGroup(id, epoch + 1, count, members, stripe, sites, bound, closed);
+  }
+
   /// The next epoch, in which it is closed or open.
   public PlacementGroup withClosed(boolean now) {
     return new PlacementGroup(id, epoch + 1, copies, members, stripe, sites, bound, now);

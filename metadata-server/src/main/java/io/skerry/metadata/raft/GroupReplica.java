@@ -17,6 +17,7 @@ import io.skerry.metadata.raft.transport.TransportOptions;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.NativeLibrary;
 import io.skerry.metadata.store.StoreRefusedException;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,8 +57,7 @@ public final class GroupReplica implements AutoCloseable {
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node);
     this.holds = new HoldBook(Duration.ofMillis(settings.holdMillis()), RunningTime::nanos);
-    this.delegations =
-        new DelegationTable(System::nanoTime, events.replies(), Runtime.getRuntime().maxMemory());
+    this.delegations = new DelegationTable(System::nanoTime, events.replies(), HeapBudget.bytes());
     CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaits);
     this.loop =
         new CommitLoop(identity, store, holds, waiters, node, events.replies(), events::fatal);

@@ -46,6 +46,7 @@ import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.rpc.RaiseReplicasRequest;
 import io.skerry.proto.rpc.RecodeReply;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -186,6 +187,13 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   public void setHome(SetHomeRequest request, StreamObserver<NamespaceReply> observer) {
     String what = request.getNamespace() + ' ' + request.getSite();
     change(observer, "SetHome", what, () -> namespaces.settle(request));
+  }
+
+  @Override
+  public void raiseReplicas(RaiseReplicasRequest request, StreamObserver<NamespaceReply> observer) {
+    String what =
+        request.getNamespacesList() + " " + request.getReplicas() + " " + request.getMinReplicas();
+    change(observer, "RaiseReplicas", what, () -> namespaces.raiseReplicas(request));
   }
 
   @Override

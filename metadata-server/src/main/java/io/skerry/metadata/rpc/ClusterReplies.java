@@ -139,7 +139,8 @@ final class ClusterReplies {
             .setStatus(report.status().name().toLowerCase(Locale.ROOT))
             .setDebts(report.debts())
             .setDivergent(report.divergent())
-            .addAllActivities(report.activities());
+            .addAllActivities(report.activities())
+            .addAllWarnings(report.warnings());
     for (HealthCheck.Problem problem : report.problems()) {
       reply.addProblems(
           Problem.newBuilder()

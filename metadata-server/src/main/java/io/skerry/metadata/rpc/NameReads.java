@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.SumTreeReply;
 import io.skerry.proto.rpc.SumTreeRequest;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -38,8 +39,7 @@ final class NameReads {
   private final FileCalls files;
   private final GroupCalls calls;
   private final DelegatedReads reads;
-  private final ListedPages pages =
-      new ListedPages(Runtime.getRuntime().maxMemory() / HEAP_PER_PAGES);
+  private final ListedPages pages = new ListedPages(HeapBudget.bytes() / HEAP_PER_PAGES);
 
   NameReads(Access access, FileCalls files, GroupCalls calls) {
     this.access = access;

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
 import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.GrantRole;
+import io.skerry.metadata.command.RaiseReplicas;
 import io.skerry.metadata.command.Recoding;
 import io.skerry.metadata.command.SetCoding;
 import io.skerry.metadata.command.SetCompression;
@@ -30,6 +31,7 @@ import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceReply;
+import io.skerry.proto.rpc.RaiseReplicasRequest;
 import io.skerry.proto.rpc.RecodeReply;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -172,6 +174,17 @@ final class NamespaceAdministration {
     return changed(
         request.getId(),
         caller -> new SetSites(caller, request.getNamespacesList(), sites, request.getMinCopies()));
+  }
+
+  NamespaceReply raiseReplicas(RaiseReplicasRequest request) {
+    return changed(
+        request.getId(),
+        caller ->
+            new RaiseReplicas(
+                caller,
+                request.getNamespacesList(),
+                request.getReplicas(),
+                request.getMinReplicas()));
   }
 
   /// Says which servers vote in its group.

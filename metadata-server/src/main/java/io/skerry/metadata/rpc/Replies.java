@@ -318,11 +318,18 @@ final class Replies {
       } else if (group.isPresent()) {
         groups.put(group.get().id(), group.get());
         made.add(
-            grants.grant(
-                new Grants.Right(
-                    chunk, right.operation(), right.caller().principal(), group.get().writers()),
-                group.get(),
-                writer.rows()));
+            grants
+                .grant(
+                    new Grants.Right(
+                        chunk,
+                        right.operation(),
+                        right.caller().principal(),
+                        group.get().writers()),
+                    group.get(),
+                    writer.rows())
+                .toBuilder()
+                .setWriteQuorum(allocation.orElseThrow().writeQuorum())
+                .build());
       }
     }
     return new Handout(made, Grants.nodes(groups.values(), writer.rows()));

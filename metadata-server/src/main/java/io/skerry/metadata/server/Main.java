@@ -83,10 +83,11 @@ public final class Main {
 
   /// Makes a cluster as `init --spec FILE` does, in this process.
   ///
+  /// @return the name of the cluster
   /// @throws IOException if that is refused, with one line for a person
-  public static void makeCluster(Path spec) throws IOException {
+  public static String makeCluster(Path spec) throws IOException {
     try {
-      make(spec);
+      return make(spec).cluster();
     } catch (Refusal e) {
       throw new IOException(e.line(), e);
     }

@@ -69,6 +69,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +102,7 @@ public final class MetadataServer implements AutoCloseable {
   private final InstantSource clock;
   private final Retirement retirement;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final List<Server> listeners = new ArrayList<>();
 
   private MetadataServer(MetadataConfig config, InstantSource clock) {
     this.config = config;
@@ -367,6 +369,7 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   private void keepServer(Server server) {
+    listeners.add(server);
     opened.push(
         () -> {
           server.shutdown();
@@ -374,6 +377,13 @@ public final class MetadataServer implements AutoCloseable {
             server.shutdownNow();
           }
         });
+  }
+
+  /// Stops without transferring leadership, so that the other servers see a failure and elect.
+  public void abort() {
+    opened.removeIf(Abdication.class::isInstance);
+    listeners.forEach(Server::shutdownNow);
+    close();
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
 import java.net.BindException;
@@ -84,7 +85,7 @@ final class Ports {
     NettyServerBuilder builder =
         builder(listen, context(tls))
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .addStreamTracerFactory(new MessageMemory(Runtime.getRuntime().maxMemory()))
+            .addStreamTracerFactory(new MessageMemory(HeapBudget.bytes()))
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)

@@ -6,6 +6,7 @@ import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.servers.HeapBudget;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class RowCache {
   /// One for all, so that memory does not grow with the number of groups.
   private static final Cache<Place, Kept> SHARED =
       Caffeine.newBuilder()
-          .maximumWeight(Runtime.getRuntime().maxMemory() / HEAP_PARTS)
+          .maximumWeight(HeapBudget.bytes() / HEAP_PARTS)
           .weigher((Place place, Kept kept) -> kept.weight() + place.key().bytes().length)
           .executor(Runnable::run)
           .build();

@@ -2,6 +2,7 @@ package io.skerry.storage.heartbeat;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -34,8 +35,7 @@ public final class TaskDesk implements AutoCloseable {
   private static final int FETCHES = 2;
 
   /// Each may hold 6 MiB outside the heap, where there is as much room as in it.
-  private static final int FETCHES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / (30 << 20), FETCHES, 32);
+  private static final int FETCHES_MAX = Math.clamp(HeapBudget.bytes() / (30 << 20), FETCHES, 32);
 
   /// Small chunks cost waiting, for the source and for the disk, and share a synced write.
   private static final int SMALL_FETCHES = 8;

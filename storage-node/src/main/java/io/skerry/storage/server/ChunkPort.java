@@ -11,6 +11,7 @@ import io.skerry.proto.bulk.Sockets;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.servers.HostPort;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.MembershipView;
@@ -35,7 +36,7 @@ final class ChunkPort implements AutoCloseable {
   private static final int HEADER_BYTES_MAX = 16 << 10;
 
   /// Outside the heap, where Java allows as much as inside.
-  private static final long WIDE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+  private static final long WIDE_BYTES_MAX = HeapBudget.bytes() / 8;
 
   private static final int CALLS_PER_CONNECTION_MAX = 128;
   private static final int ARRIVING_MAX = 8 * CALLS_PER_CONNECTION_MAX;
@@ -113,7 +114,7 @@ final class ChunkPort implements AutoCloseable {
 
   /// The largest requests of one user fit into half of the heap, unless that is a tiny one.
   private static int arrivingMax() {
-    long fitting = Runtime.getRuntime().maxMemory() / 2 / MESSAGE_BYTES_MAX;
+    long fitting = HeapBudget.bytes() / 2 / MESSAGE_BYTES_MAX;
     return Math.clamp(fitting, CALLS_PER_CONNECTION_MAX, ARRIVING_MAX);
   }
 
@@ -132,6 +133,11 @@ final class ChunkPort implements AutoCloseable {
 
   int port() {
     return server.getPort();
+  }
+
+  /// Cancels all calls at once. [#close] must follow.
+  void abort() {
+    server.shutdownNow();
   }
 
   /// Takes no new calls, lets those under way end, then cuts them.

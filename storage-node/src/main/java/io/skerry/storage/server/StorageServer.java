@@ -2,6 +2,7 @@ package io.skerry.storage.server;
 
 import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.security.MutualTls;
+import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.servers.StatusPort;
 import io.skerry.proto.types.ErrorCode;
@@ -265,9 +266,7 @@ public final class StorageServer implements AutoCloseable {
 
   private ChunkCalls calls(ExecutorService workers, ScheduledExecutorService timer) {
     int streams =
-        (int)
-            Math.clamp(
-                Runtime.getRuntime().maxMemory() / STREAM_BYTES, (long) STREAMS_MIN, STREAMS_MAX);
+        (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) STREAMS_MIN, STREAMS_MAX);
     int writes = Math.max(1, streams / config.writeWindowMebibytes());
     StallWatch stalls = new StallWatch(STALL_PATIENCE, System::nanoTime);
     stalls.start(timer);
@@ -383,6 +382,13 @@ public final class StorageServer implements AutoCloseable {
     membership.leave();
     closeParts();
     log.atInfo().addKeyValue("node", config.node()).log("stopped");
+  }
+
+  /// Stops without notifying the cluster, which notices when the node's lease expires.
+  public void abort() {
+    membership.close();
+    port.abort();
+    closeParts();
   }
 
   /// The newest part goes first; one that fails to close does not keep the others open.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// One cluster that this user knows: addresses of metadata servers and the identities to use there.
 ///
@@ -97,6 +98,13 @@ public record Profile(
             .withFollowerReads(metadata.followerReads());
     config = content.map(config::withContentCache).orElse(config);
     return site.map(config::withSite).orElse(config);
+  }
+
+  /// Returns the configured metadata servers and those discovered since, as host:port.
+  public List<String> knownServers() {
+    Stream<String> discovered =
+        hints.stream().flatMap(file -> new HintFile(file).servers().addresses().stream());
+    return Stream.concat(servers.stream(), discovered).distinct().toList();
   }
 
   private String known() {

@@ -188,7 +188,10 @@ final class PendingChunk {
       PlacedChunk place = placed.orElseThrow();
       begun(
           ChunkUpload.start(
-              place, context.nodes(), handle.terms(), context.nodes().routes(place.members())));
+              place,
+              context.nodes(),
+              handle.terms(place),
+              context.nodes().routes(place.members())));
       sendOn(chunk.frames().get(0));
     }
     sendOn(chunk.add(plain, from, count));
@@ -231,7 +234,9 @@ final class PendingChunk {
     }
     SealedChunk chunk = sealed.orElseThrow();
     if (upload.isEmpty()) {
-      begun(ChunkUpload.put(placed.orElseThrow(), context.nodes(), handle.terms(), chunk));
+      begun(
+          ChunkUpload.put(
+              placed.orElseThrow(), context.nodes(), handle.terms(placed.orElseThrow()), chunk));
     } else if (upload.get().viable()) {
       upload.get().end(chunk.sum());
     }
@@ -298,10 +303,10 @@ final class PendingChunk {
     SealedChunk chunk = sealed.orElseThrow();
     chunk.sealAgain(handle.key().cipher(place.chunk()));
     if (chunk.frames().size() == 1) {
-      return ChunkUpload.put(place, context.nodes(), handle.terms(), chunk);
+      return ChunkUpload.put(place, context.nodes(), handle.terms(place), chunk);
     }
     // What did not get there by way of others is sent to each.
-    ChunkUpload attempt = ChunkUpload.start(place, context.nodes(), handle.terms());
+    ChunkUpload attempt = ChunkUpload.start(place, context.nodes(), handle.terms(place));
     for (BlockRun frame : chunk.frames()) {
       if (!attempt.send(frame)) {
         return attempt;

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 ///   here
 /// @param inline the bytes themselves, if the metadata service keeps them
 /// @param coded its fragments, if it lies in these
+/// @param writeQuorum receipts that the commit needs; 0 for a chunk that is read
 record PlacedChunk(
     long session,
     ChunkId chunk,
@@ -29,7 +30,8 @@ record PlacedChunk(
     List<ChunkMember> members,
     long grantedAtNanos,
     Optional<InlineBlocks> inline,
-    Optional<CodedPlaces> coded) {
+    Optional<CodedPlaces> coded,
+    int writeQuorum) {
   /// Grants to write live five minutes; a call takes far less than one.
   private static final long USABLE_NANOS = TimeUnit.MINUTES.toNanos(4);
 
@@ -80,7 +82,8 @@ record PlacedChunk(
         members,
         now,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        grant.getWriteQuorum());
   }
 
   private static CapabilityProof proof(ChunkGrant grant, MemberMac mac) {
@@ -99,13 +102,29 @@ record PlacedChunk(
   /// The same with its bytes.
   PlacedChunk with(InlineBlocks blocks) {
     return new PlacedChunk(
-        session, chunk, pg, epoch, members, grantedAtNanos, Optional.of(blocks), coded);
+        session,
+        chunk,
+        pg,
+        epoch,
+        members,
+        grantedAtNanos,
+        Optional.of(blocks),
+        coded,
+        writeQuorum);
   }
 
   /// The same with its fragments.
   PlacedChunk with(CodedPlaces fragments) {
     return new PlacedChunk(
-        session, chunk, pg, epoch, members, grantedAtNanos, inline, Optional.of(fragments));
+        session,
+        chunk,
+        pg,
+        epoch,
+        members,
+        grantedAtNanos,
+        inline,
+        Optional.of(fragments),
+        writeQuorum);
   }
 
   /// The same with fresh grants, where there are any.
@@ -118,7 +137,7 @@ record PlacedChunk(
   /// A chunk to which there is no way.
   static PlacedChunk nowhere(ChunkId chunk) {
     return new PlacedChunk(
-        0, chunk, 0, 0, List.of(), ElapsedTime.nanos(), Optional.empty(), Optional.empty());
+        0, chunk, 0, 0, List.of(), ElapsedTime.nanos(), Optional.empty(), Optional.empty(), 0);
   }
 
   boolean usable() {

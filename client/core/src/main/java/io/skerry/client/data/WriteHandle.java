@@ -91,8 +91,9 @@ record WriteHandle(
         /* countedIn= */ 0);
   }
 
-  UploadTerms terms() {
-    return new UploadTerms(blockBytes, minCopies, allReceipts);
+  /// The write quorum may have been raised since the file was opened.
+  UploadTerms terms(PlacedChunk chunk) {
+    return new UploadTerms(blockBytes, Math.max(minCopies, chunk.writeQuorum()), allReceipts);
   }
 
   /// The inode, once the file has one.

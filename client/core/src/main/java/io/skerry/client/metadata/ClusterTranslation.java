@@ -88,7 +88,8 @@ final class ClusterTranslation {
             .toList(),
         reply.getDebts(),
         reply.getDivergent(),
-        reply.getActivitiesList());
+        reply.getActivitiesList(),
+        reply.getWarningsList());
   }
 
   static NamespaceStatus namespace(NamespaceInfo namespace) {

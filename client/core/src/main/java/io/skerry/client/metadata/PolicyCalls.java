@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.RaiseReplicasRequest;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.SetCodingRequest;
@@ -90,6 +91,22 @@ public final class PolicyCalls {
         calls
             .administer(
                 ClusterServiceGrpc.getSetSitesMethod(),
+                id -> template.toBuilder().setId(id).build())
+            .getNamespace());
+  }
+
+  public NamespaceStatus raiseReplicas(List<String> namespaces, int replicas, int minReplicas)
+      throws SkerryException {
+    RaiseReplicasRequest template =
+        RaiseReplicasRequest.newBuilder()
+            .addAllNamespaces(namespaces)
+            .setReplicas(replicas)
+            .setMinReplicas(minReplicas)
+            .build();
+    return ClusterTranslation.namespace(
+        calls
+            .administer(
+                ClusterServiceGrpc.getRaiseReplicasMethod(),
                 id -> template.toBuilder().setId(id).build())
             .getNamespace());
   }

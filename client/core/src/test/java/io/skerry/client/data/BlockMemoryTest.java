@@ -117,7 +117,7 @@ final class BlockMemoryTest {
     long granted = ElapsedTime.nanos() - grantedAgo.toNanos();
     PlacedChunk placed =
         new PlacedChunk(
-            0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty());
+            0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty(), 0);
     ContentKey key = new ContentKey(ByteString.EMPTY);
     PlacedExtent extent = new PlacedExtent(0, 1 << 20, 0, 1 << 20, placed, key, BLOCK);
     return new FileRange((long) number * BLOCK, BLOCK, Optional.of(extent));

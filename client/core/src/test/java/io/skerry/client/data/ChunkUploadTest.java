@@ -42,7 +42,7 @@ final class ChunkUploadTest {
     ChunkId chunk = new ChunkId(1, DirectNodes.CHUNK);
     PlacedChunk placed =
         new PlacedChunk(
-            0, chunk, DirectNodes.PG, 0, members, 0, Optional.empty(), Optional.empty());
+            0, chunk, DirectNodes.PG, 0, members, 0, Optional.empty(), Optional.empty(), 0);
     return ChunkUpload.start(placed, direct.nodes(), terms);
   }
 

@@ -25,7 +25,7 @@ final class SpareChunksTest {
   private static PlacedChunk chunk(long session, long number) {
     ChunkId id = ChunkId.of(1, 1, number);
     return new PlacedChunk(
-        session, id, 1, 1, List.of(), System.nanoTime(), Optional.empty(), Optional.empty());
+        session, id, 1, 1, List.of(), System.nanoTime(), Optional.empty(), Optional.empty(), 0);
   }
 
   private static RequestId request(long session) {
