@@ -38,7 +38,8 @@
     <!-- check fails on unformatted files, apply (profile "format") rewrites them; root narrows either to one module. -->
     <format.mode>check</format.mode>
     <format.root>${project.basedir}</format.root>
-    <format.skip>false</format.skip>
+    <format.skip>true</format.skip>
+    <shade.skip>false</shade.skip>
 
     <!-- A module that ships as a process of its own sets this to package; its runtime class path goes to target/lib. -->
     <class-path.phase>none</class-path.phase>
@@ -56,8 +57,18 @@
     <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
 
-    <!-- What finds bugs while it compiles, for half of the time that compiling takes. -->
-    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
+    <!-- Test tiers; see the profile e2e. -->
+    <test.tier>default</test.tier>
+    <test.tags>!e2e</test.tags>
+    <test.classes.parallel>3</test.classes.parallel>
+    <skipITs>true</skipITs>
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <!-- Seed of the randomized tests. -Dseed=random draws a new one for each test. -->
+    <seed>20260101</seed>
+
+    <!-- Static checks are off unless the profile lint is active. -->
+    <compiler.checks>-XDnone</compiler.checks>
+    <checkstyle.skip>true</checkstyle.skip>
 
     <version.archunit>1.5.0</version.archunit>
     <!-- The one that the contract tests of Hadoop were compiled with. -->
@@ -170,6 +181,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-worker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-standalone</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -708,7 +724,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <fork>true</fork>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
@@ -731,18 +746,6 @@
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${version.error-prone}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${version.nullaway}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
 
@@ -751,7 +754,7 @@
         <configuration>
           <argLine>${test.flags}</argLine>
           <properties>
-            <!-- Most of the time servers are waited for: three classes at a time, the tests of each in turn. This executor
+            <!-- Most of the time servers are waited for: several classes at a time, the tests of each in turn. This executor
                  never begins another test on a thread that waits within one. Classes that take a minute begin first
                  (@Order), so that none of them runs alone at the end. -->
             <configurationParameters>
@@ -760,14 +763,24 @@
               junit.jupiter.execution.parallel.mode.classes.default=concurrent
               junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy=fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism=3
+              junit.jupiter.execution.parallel.config.fixed.parallelism=${test.classes.parallel}
               junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
             </configurationParameters>
           </properties>
+          <environmentVariables>
+            <!-- The JDK supports non-ASCII file names only in a UTF-8 locale. -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
+          <groups>${test.tags}</groups>
+          <reportsDirectory>${project.build.directory}/${test.tier}-reports</reportsDirectory>
           <failIfNoTests>false</failIfNoTests>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <systemPropertyVariables>
+            <seed>${seed}</seed>
+            <!-- The architecture rules need only the names of classes outside the module. -->
+            <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
+            <skerry.test.tier>${test.tier}</skerry.test.tier>
             <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>
@@ -796,7 +809,7 @@
   </build>
 
   <profiles>
-    <!-- -Dquick: the inner loop, without any gate. -->
+    <!-- -Dquick: no dependency checks, distribution archive or shaded jar. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -805,17 +818,104 @@
         </property>
       </activation>
       <properties>
-        <checkstyle.skip>true</checkstyle.skip>
         <enforcer.skip>true</enforcer.skip>
-        <format.skip>true</format.skip>
-        <compiler.checks>-XDnone</compiler.checks>
       </properties>
+    </profile>
+    <!-- mvn verify -Plint: also formatting, Checkstyle, Error Prone and NullAway. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <checkstyle.skip>false</checkstyle.skip>
+        <format.skip>false</format.skip>
+        <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:MissingSummary:OFF -Xep:UnusedTypeParameter:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.skerry</compiler.checks>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${version.error-prone}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${version.nullaway}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- mvn verify -Pe2e: only the tests that need separate processes, root, FUSE, faketime, Vault or Hadoop. -->
+    <profile>
+      <id>e2e</id>
+      <properties>
+        <test.tier>e2e</test.tier>
+        <test.tags>e2e</test.tags>
+        <skipITs>false</skipITs>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>skipped-tests</id>
+                <inherited>true</inherited>
+                <phase>test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>sh</executable>
+                  <arguments>
+                    <argument>${maven.multiModuleProjectDirectory}/.mvn/skipped-tests</argument>
+                    <argument>${project.build.directory}/e2e-reports</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- -Pe2e,prebuilt: tests what the preceding mvn verify has built, without building it again. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <maven.clean.skip>true</maven.clean.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <shade.skip>true</shade.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- mvn -N -Pformat validate: rewrites every Java file that is not formatted. -->
     <profile>
       <id>format</id>
       <properties>
         <format.mode>apply</format.mode>
+        <format.skip>false</format.skip>
       </properties>
     </profile>
   </profiles>

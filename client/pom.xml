@@ -22,6 +22,7 @@
     <module>fuse</module>
     <module>cli</module>
     <module>worker</module>
+    <module>standalone</module>
     <module>hadoop</module>
   </modules>
 </project>

@@ -15,13 +15,9 @@
   <packaging>pom</packaging>
 
   <name>Skerry Distribution</name>
-  <description>Assembles what is shipped: launcher, one folder of jars for each role, units, licence; checks it.</description>
+  <description>Assembles what is shipped: launcher, one folder of jars for each role, units, licence.</description>
 
   <properties>
-    <!-- -DskipChecks leaves out the checks of the finished distribution. Nothing else does. -->
-    <skipChecks>false</skipChecks>
-    <!-- -DskipWarm=false makes the start-up caches, too, and checks them; it takes as long as a small cluster's life. -->
-    <skipWarm>true</skipWarm>
     <cli.lib>${maven.multiModuleProjectDirectory}/client/cli/target/lib</cli.lib>
     <metadata.lib>${maven.multiModuleProjectDirectory}/metadata-server/target/lib</metadata.lib>
   </properties>
@@ -45,6 +41,11 @@
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-worker</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-standalone</artifactId>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
@@ -143,31 +144,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- After the assembly. Without caches the distribution is whole; the checks insist on them. -->
-            <id>start-up-caches</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipWarm}</skip>
-              <executable>${project.build.directory}/skerry/bin/skerry</executable>
-              <arguments>
-                <argument>warm</argument>
-              </arguments>
-              <successCodes>
-                <successCode>0</successCode>
-                <successCode>1</successCode>
-              </successCodes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -191,71 +167,6 @@
                   <formats>
                     <format>dir</format>
                   </formats>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The checks make network namespaces and so need root; -DskipChecks leaves them out. -->
-    <profile>
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>user.name</name>
-          <value>root</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>check-caches</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipWarm}</skip>
-                  <executable>bash</executable>
-                  <arguments>
-                    <argument>${project.basedir}/checks/caches</argument>
-                    <argument>${project.build.directory}/skerry</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>check-quickstart</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipChecks}</skip>
-                  <executable>bash</executable>
-                  <arguments>
-                    <argument>${project.basedir}/checks/quickstart</argument>
-                    <argument>${project.build.directory}/skerry</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                    <id>check-hosts</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>${skipChecks}</skip>
-                  <executable>bash</executable>
-                  <arguments>
-                    <argument>${project.basedir}/checks/hosts</argument>
-                    <argument>${project.build.directory}/skerry</argument>
-                  </arguments>
                 </configuration>
               </execution>
             </executions>

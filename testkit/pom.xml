@@ -17,8 +17,10 @@
   <description>Clusters, faults and contract suites for tests. Never shipped.</description>
 
   <properties>
-    <!-- false when a single test runs: it is done before caches would be made -->
-    <startCaches>true</startCaches>
+    <startCaches>false</startCaches>
+    <!-- Dozens of servers share the test JVM; each sizes its caches for 256 MiB. -->
+    <test.heap>-Xms2g -Xmx2g -Xmn384m -XX:MetaspaceSize=256m -Dskerry.heapShares=8</test.heap>
+    <test.classes.parallel>5</test.classes.parallel>
   </properties>
 
   <dependencies>
@@ -57,13 +59,20 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-cli</artifactId>
+      <artifactId>skerry-standalone</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only orders the build: some tests run the assembled distribution. -->
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-deploy</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
       <exclusions>
-        <!-- the servers of a test cluster keep their logs -->
         <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-nop</artifactId>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -116,10 +125,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <environmentVariables>
-            <!-- the JDK's own provider takes names of all characters only in such a locale -->
-            <LC_ALL>C.UTF-8</LC_ALL>
-          </environmentVariables>
           <systemPropertyVariables>
             <skerry.test.startCaches>${startCaches}</skerry.test.startCaches>
           </systemPropertyVariables>
@@ -127,4 +132,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>e2e</id>
+      <properties>
+        <!-- -DstartCaches=false is faster for a single test class. -->
+        <startCaches>true</startCaches>
+        <test.classes.parallel>3</test.classes.parallel>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -21,7 +21,6 @@
     <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
     <!-- That of Spark 3.5. -->
     <hadoop.oldest>3.3.4</hadoop.oldest>
-    <shade.skip>false</shade.skip>
     <shade.prefix>io.skerry.hadoop.shaded</shade.prefix>
   </properties>
 
@@ -208,7 +207,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${shade.skip}</skip>
+              <skip>${skipITs}</skip>
               <outputDirectory>${project.build.directory}/oldest-hadoop</outputDirectory>
               <artifactItems>
                 <artifactItem>
@@ -227,7 +226,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- On Maven's Java unless another is named; .ci/run names 17. The servers, which need 25, are processes of their own. -->
+        <!-- On Maven's Java unless another is named; .ci/run names 17. The servers, which need 25, run in another JVM. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <jvm>${hadoop.test.java}</jvm>

@@ -2,7 +2,7 @@
 # skerry.sh [--mount] start | stop | clean | cli ARGS... | conf | uri | pids | idle | clitime
 # 3 metadata servers + 3 storage nodes, each its own JVM with the peers' heap and the compiler as Java has it by
 # default; encryption, mutual TLS and fsync are on, as always. --mount: measured through a mount instead of Hadoop's
-# interface. Needs the distribution (mvn -q install -DskipTests -DskipChecks in the source tree), or SKERRY_DISTRIBUTION.
+# interface. Needs the distribution (mvn -q install -DskipTests in the source tree), or SKERRY_DISTRIBUTION.
 . "$(dirname "$0")/../common.sh"
 DOOR=hadoop; [ "$1" = --mount ] && { DOOR=mount; shift; }
 ROOT="$(cd "$PEERS_HOME/../.." && pwd)"

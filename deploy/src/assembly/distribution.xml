@@ -109,5 +109,13 @@
         <include>skerry-worker-${project.version}.jar</include>
       </includes>
     </fileSet>
+    <!-- The launcher adds the jars of the other roles to its class path. -->
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/client/standalone/target</directory>
+      <outputDirectory>lib/standalone</outputDirectory>
+      <includes>
+        <include>skerry-standalone-${project.version}.jar</include>
+      </includes>
+    </fileSet>
   </fileSets>
 </assembly>

@@ -33,6 +33,7 @@ import io.skerry.cli.admin.NamespaceInline;
 import io.skerry.cli.admin.NamespaceList;
 import io.skerry.cli.admin.NamespaceQuota;
 import io.skerry.cli.admin.NamespaceRecode;
+import io.skerry.cli.admin.NamespaceReplicas;
 import io.skerry.cli.admin.NamespaceShow;
 import io.skerry.cli.admin.NamespaceSites;
 import io.skerry.cli.admin.NamespaceTrash;
@@ -135,7 +136,10 @@ final class CommandTable {
 
   CommandTable(Shell shell) {
     this.shell = shell;
-    one("quickstart", QuickstartCommand::new);
+    one(
+        "quickstart",
+        handed ->
+            new QuickstartCommand(handed, (inner, words) -> new CommandLineRun(inner).run(words)));
     transfers();
     files();
     mounts();
@@ -242,6 +246,7 @@ final class CommandTable {
                 .addSubcommand("grant", new NamespaceGrant(handed))
                 .addSubcommand("quota", new NamespaceQuota(handed))
                 .addSubcommand("home", new NamespaceHome(handed))
+                .addSubcommand("replicas", new NamespaceReplicas(handed))
                 .addSubcommand("sites", new NamespaceSites(handed))
                 .addSubcommand("voters", new NamespaceVoters(handed))
                 .addSubcommand("inline", new NamespaceInline(handed))

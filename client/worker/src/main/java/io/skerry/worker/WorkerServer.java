@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One running worker: the one place where its parts are put together.
-final class WorkerServer implements AutoCloseable {
+public final class WorkerServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WorkerServer.class);
 
   private final WorkerConfig config;
@@ -51,7 +51,10 @@ final class WorkerServer implements AutoCloseable {
     this.registry = registry;
   }
 
-  static WorkerServer start(WorkerConfig config, Clock clock) throws StartRefusedException {
+  /// Opens the status port. The worker takes no tasks until [#awaitReady] is called.
+  ///
+  /// @throws StartRefusedException if the certificate or the port cannot be used
+  public static WorkerServer start(WorkerConfig config, Clock clock) throws StartRefusedException {
     MutualTls tls = WorkerCertificate.read(config, clock.instant());
     WorkerProfile profile =
         new WorkerProfile(
@@ -136,7 +139,7 @@ final class WorkerServer implements AutoCloseable {
   /// Waits until the cluster has taken the worker in, as long as that takes.
   ///
   /// @throws StartRefusedException if it never will
-  void awaitReady() throws StartRefusedException {
+  public void awaitReady() throws StartRefusedException {
     try {
       int node = membership.start().get();
       log.atInfo()

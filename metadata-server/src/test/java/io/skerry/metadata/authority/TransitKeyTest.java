@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class TransitKeyTest {
   }
 
   @Test
+  @Tag("e2e")
   void secretsComeBackUnderEveryVersionThatTheEngineStillHas() throws Exception {
     try (Vault vault = new Vault(directory)) {
       vault.writeStore(directory.resolve("store"));
@@ -51,6 +53,7 @@ class TransitKeyTest {
   }
 
   @Test
+  @Tag("e2e")
   void aStoreMayHaveBothKindsWhileOneReplacesTheOther() throws Exception {
     try (Vault vault = new Vault(directory)) {
       KeyStoreText.Local local = new KeyStoreText.Local(new byte[32]);
@@ -69,6 +72,7 @@ class TransitKeyTest {
   }
 
   @Test
+  @Tag("e2e")
   void whoCannotUseItLearnsWhy() throws Exception {
     try (Vault vault = new Vault(directory)) {
       MasterKey key = new TransitKey(vault.entry());

@@ -34,7 +34,7 @@ public final class Vault implements AutoCloseable {
 
   public Vault(Path directory) throws IOException {
     this.directory = directory;
-    assumeTrue(installed(), "skipped: no vault is on the path; install HashiCorp Vault");
+    assumeTrue(installed(), "needs HashiCorp Vault on the PATH");
     port = TestPorts.next();
     TestPorts.next(); // it listens at the port above, too
     server =

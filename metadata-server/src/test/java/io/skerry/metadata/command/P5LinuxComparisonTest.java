@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// as the same users, comes to the same error and leaves the same owners, modes and link counts.
 ///
 /// Needs root, to become other users, and perl, whose functions are the system calls.
+@Tag("e2e")
 class P5LinuxComparisonTest {
   private static final List<Integer> DIRECTORY_MODES = List.of(0755, 0777, 01777, 02775, 0750);
   private static final List<Integer> FILE_MODES = List.of(0644, 0666, 06755, 02664);
@@ -111,6 +113,8 @@ class P5LinuxComparisonTest {
   @Test
   void everyOperationComesToWhatItComesToInLinux() throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", "command -v perl").start().waitFor() == 0, "needs perl");
     Path setting = Path.of("/proc/sys/fs/protected_hardlinks");
     boolean linksProtected = Files.exists(setting) && Files.readString(setting).startsWith("1");
     List<Case> table = table(linksProtected);

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ final class KeyServiceOutageTest {
   }
 
   @Test
+  @Tag("e2e")
   void onlyRestartsAndNewNamespacesWaitForTheKeyService() throws Exception {
     try (Vault vault = new Vault(directory)) {
       vault.writeStore(directory.resolve("keys/master.key"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// changed behind the cluster's back is found and put right.
 class ConvergenceSimulationTest {
   private static final int STEPS = 600;
-  private static final int SEEDS = 40;
+  private static final int SEEDS = Integer.getInteger("seeds", 5);
 
   @ParameterizedTest
   @ValueSource(

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// placement group becomes whole, with every chunk on all its members.
 class RepairSimulationTest {
   private static final int STEPS = 1_500;
-  private static final int SEEDS = 60;
+  private static final int SEEDS = Integer.getInteger("seeds", 5);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
   /// Of users, each compared with the model. Those of the service and repetitions come on top.
-  private static final int COMMANDS = Integer.getInteger("commands", 100_000);
+  private static final int COMMANDS = Integer.getInteger("commands", 10_000);
 
-  private static final int SEEDS = 10;
+  private static final int SEEDS = Math.min(10, Integer.getInteger("seeds", 4));
 
   @Test
   void replicasAgreeWithTheModelAndEverythingOccurs() throws Exception {

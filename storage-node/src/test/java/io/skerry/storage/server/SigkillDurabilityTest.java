@@ -45,10 +45,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The node as a process of its own with a small heap, ended by signals.
+@Tag("e2e")
 final class SigkillDurabilityTest {
   private static final int BLOCK = 64 * 1024;
   private static final int[] LENGTHS = {100, 70_000, 240_000, 500_000, 3_000_000};

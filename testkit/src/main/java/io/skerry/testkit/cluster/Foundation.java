@@ -24,7 +24,7 @@ final class Foundation implements AutoCloseable {
   private final Path directory;
   private final FreePorts ports;
   private final List<String> servers = new ArrayList<>();
-  private final List<ServerProcess> processes = new ArrayList<>();
+  private final List<ClusterNode> processes = new ArrayList<>();
 
   Foundation(ClusterSpec spec, Path directory) {
     this.spec = spec;
@@ -33,7 +33,7 @@ final class Foundation implements AutoCloseable {
   }
 
   /// Runs `init` and answers the metadata servers, not started.
-  List<ServerProcess> lay() {
+  List<ClusterNode> lay() {
     StringBuilder yaml = new StringBuilder();
     yaml.append("dataGroups: 1\n");
     yaml.append("masterKey: ").append(masterKey()).append('\n');
@@ -48,8 +48,7 @@ final class Foundation implements AutoCloseable {
       yaml.append(", joinPort: ").append(ports.next());
       yaml.append(", statusPort: ").append(ports.next());
       yaml.append(", directory: ").append(folder).append("}\n");
-      processes.add(
-          new ServerProcess(name, METADATA_MAIN, folder, "conf/metadata.yaml", spec.heap()));
+      processes.add(new ClusterNode(name, METADATA_MAIN, folder, "conf/metadata.yaml", spec));
     }
     yaml.append("admin: {name: admin, directory: ");
     yaml.append(identity("admin")).append("}\n");

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// system gives to outgoing connections.
 public final class FreePorts implements AutoCloseable {
   private static final int FIRST = 20_000;
-  private static final int RANGE = 400;
-  private static final int RANGES = 31;
+  private static final int RANGE = 1_000;
+  private static final int RANGES = 12;
 
   /// Keeps this process's range; released when the process ends.
   private static @Nullable FileLock claim;

@@ -18,7 +18,7 @@ final class JoinedFiles {
 
   /// @param role storage or worker
   /// @return the server, not started
-  static ServerProcess write(
+  static ClusterNode write(
       Foundation foundation, ClusterSpec spec, String role, String name, JoinedIdentity joined) {
     boolean stores = role.equals("storage");
     Path folder = foundation.node(name);
@@ -27,12 +27,12 @@ final class JoinedFiles {
         role + ".yaml",
         (stores ? storage(foundation, spec) : "") + common(foundation, name, joined) + TLS,
         joined);
-    return new ServerProcess(
+    return new ClusterNode(
         name,
         stores ? Foundation.STORAGE_MAIN : Foundation.WORKER_MAIN,
         folder,
         "conf/" + role + ".yaml",
-        spec.heap());
+        spec);
   }
 
   private static String common(Foundation foundation, String name, JoinedIdentity joined) {

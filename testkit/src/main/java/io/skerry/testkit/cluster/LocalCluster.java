@@ -29,9 +29,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionTimeoutException;
 
-/// A running cluster of server processes and the verbs to disturb it. Users admin, alice and bob
-/// exist, and namespace /demo, which belongs to alice. Closing it ends every process that it
-/// started.
+/// A running test cluster, with methods that inject faults. It has the users admin, alice and bob,
+/// and the namespace /demo, which belongs to alice. Closing it stops every server.
 public final class LocalCluster implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofSeconds(90);
   private static final int COPIES = 3;
@@ -41,11 +40,11 @@ public final class LocalCluster implements AutoCloseable {
 
   private final ClusterSpec spec;
   private final Foundation foundation;
-  private final Map<String, ServerProcess> servers = new LinkedHashMap<>();
-  private final Consumer<ServerProcess> preparation;
+  private final Map<String, ClusterNode> servers = new LinkedHashMap<>();
+  private final Consumer<ClusterNode> preparation;
   private int storageNodes;
 
-  private LocalCluster(ClusterSpec spec, Path directory, Consumer<ServerProcess> preparation) {
+  private LocalCluster(ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
     this.spec = spec;
     this.preparation = preparation;
     this.foundation = new Foundation(spec, directory);
@@ -60,7 +59,7 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @param preparation told of each server before it is started for the first time
   public static LocalCluster start(
-      ClusterSpec spec, Path directory, Consumer<ServerProcess> preparation) {
+      ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
     StartCaches.make();
     return start(new LocalCluster(spec, directory, preparation));
   }
@@ -139,13 +138,13 @@ public final class LocalCluster implements AutoCloseable {
     return foundation.identity(user);
   }
 
-  public ServerProcess server(String name) {
+  public ClusterNode server(String name) {
     return Optional.ofNullable(servers.get(name))
         .orElseThrow(() -> new IllegalArgumentException("no server " + name));
   }
 
   /// Every server, metadata servers first.
-  public List<ServerProcess> servers() {
+  public List<ClusterNode> servers() {
     return List.copyOf(servers.values());
   }
 
@@ -164,14 +163,15 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// SIGKILL.
+  /// Sends SIGKILL to a separate process. An in-process server drops its connections without
+  /// notifying the cluster, but closes its files: that tests failover, not crash recovery.
   public void kill(String name) {
     server(name).kill();
   }
 
-  /// SIGKILL of every server at once.
+  /// Kills all servers at once; see [#kill].
   public void killAll() {
-    servers.values().parallelStream().filter(ServerProcess::alive).forEach(ServerProcess::kill);
+    servers.values().parallelStream().filter(ClusterNode::alive).forEach(ClusterNode::kill);
   }
 
   /// SIGTERM, awaited.
@@ -218,21 +218,21 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Starts one more storage node.
-  public ServerProcess addStorageNode() {
+  public ClusterNode addStorageNode() {
     int index = storageNodes++;
     return add("storage", "s" + (index + 1), spec.siteOf(index));
   }
 
   /// Starts a worker; a cluster has none by itself.
-  public ServerProcess addWorker(String name) {
+  public ClusterNode addWorker(String name) {
     return add("worker", name, "a");
   }
 
-  private ServerProcess add(String role, String name, String site) {
+  private ClusterNode add(String role, String name, String site) {
     try (Skerry admin = connect("admin")) {
       String token = admin.cluster().createToken(role, name, site, "r1", Duration.ofMinutes(10));
       JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), START_DEADLINE);
-      ServerProcess server = JoinedFiles.write(foundation, spec, role, name, joined);
+      ClusterNode server = JoinedFiles.write(foundation, spec, role, name, joined);
       launch(server);
       return server;
     } catch (SkerryException e) {
@@ -243,14 +243,14 @@ public final class LocalCluster implements AutoCloseable {
   /// Kills all metadata servers, destroys their folders, and makes and starts new ones at the same
   /// addresses from a backup.
   public void restoreMetadata(Path backup) {
-    List<ServerProcess> lost = servers().stream().filter(it -> it.name().startsWith("m")).toList();
+    List<ClusterNode> lost = servers().stream().filter(it -> it.name().startsWith("m")).toList();
     lost.forEach(
         server -> {
           server.kill();
           foundation.destroy(server.directory());
         });
     foundation.restore(backup);
-    lost.forEach(ServerProcess::start);
+    lost.forEach(ClusterNode::start);
     awaitLeader(0);
   }
 
@@ -260,9 +260,7 @@ public final class LocalCluster implements AutoCloseable {
   public List<String> newMetadataServer(String name) {
     Path folder = foundation.node(name);
     servers.put(
-        name,
-        new ServerProcess(
-            name, Foundation.METADATA_MAIN, folder, "conf/metadata.yaml", spec.heap()));
+        name, new ClusterNode(name, Foundation.METADATA_MAIN, folder, "conf/metadata.yaml", spec));
     return List.of(
         "--dir",
         folder.toString(),
@@ -278,8 +276,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts what does not run, waits until files can be stored, and empties `/demo`.
   void tidy() {
-    List<ServerProcess> dead = servers().stream().filter(server -> !server.alive()).toList();
-    dead.forEach(ServerProcess::start);
+    List<ClusterNode> dead = servers().stream().filter(server -> !server.alive()).toList();
+    dead.forEach(ClusterNode::start);
     if (!dead.isEmpty()) {
       awaitLeader(0);
       awaitStorageNodesUp(storageNodes);
@@ -296,12 +294,7 @@ public final class LocalCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    for (ServerProcess server : servers.values()) {
-      if (server.alive()) {
-        server.resume();
-      }
-    }
-    servers.values().parallelStream().filter(ServerProcess::alive).forEach(ServerProcess::kill);
+    killAll();
     foundation.close();
   }
 
@@ -316,7 +309,7 @@ public final class LocalCluster implements AutoCloseable {
     prepareUsers();
   }
 
-  private void launch(ServerProcess server) {
+  private void launch(ClusterNode server) {
     servers.put(server.name(), server);
     preparation.accept(server);
     server.start();

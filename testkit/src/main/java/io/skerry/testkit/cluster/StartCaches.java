@@ -96,7 +96,7 @@ final class StartCaches {
 
   private static void record(Path directory) throws IOException {
     Set<String> names = Set.copyOf(NODES.values());
-    ClusterSpec spec = ClusterSpec.standard();
+    ClusterSpec spec = ClusterSpec.standard().withProcesses(String.join("|", names));
     try (LocalCluster cluster = LocalCluster.startRecording(spec, directory, names)) {
       practise(cluster);
       recordClient(cluster, directory);

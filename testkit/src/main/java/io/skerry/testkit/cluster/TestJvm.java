@@ -51,6 +51,9 @@ public final class TestJvm {
   ///
   /// @param folders come behind the jars, where caches do not mind them
   static List<String> command(String mainClass, List<String> options, List<Path> folders) {
+    if (System.getProperty("skerry.test.tier", "").equals("default")) {
+      throw new IllegalStateException("a test that starts a JVM needs @Tag(\"e2e\")");
+    }
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);

@@ -1,6 +1,6 @@
 package io.skerry.testkit.fault;
 
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.ClusterNode;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public final class FakeClocks {
   }
 
   /// Gives one to a server that has not started yet.
-  public void give(ServerProcess server) {
+  public void give(ClusterNode server) {
     FakeClock clock = FakeClock.in(directory.resolve(server.name()));
     clocks.put(server.name(), clock);
     server.environment(clock.environment());

@@ -3,6 +3,8 @@ package io.skerry.testkit.contract;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.mount.MountProcess;
 import java.nio.file.Files;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// The contract through mounts of alice and of bob, by the JDK's own provider.
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("e2e")
+@Requires(Feature.FUSE)
 class MountContractTest {
   private Optional<Skerry> admin = Optional.empty();
   private Optional<MountProcess> alice = Optional.empty();
@@ -28,7 +33,6 @@ class MountContractTest {
 
   @BeforeAll
   void mount(LocalCluster cluster, @TempDir Path directory) throws Exception {
-    MountProcess.assumePossible();
     try (Skerry skerry = cluster.connect("alice")) {
       skerry.files().makeDirectory("/demo/mounted", 0755);
     }

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Channels of `java.nio.file` beyond what all doors have.
@@ -333,6 +334,7 @@ abstract class NioChannels {
   }
 
   @Test
+  @Tag("e2e")
   void largeFilesPassASmallHeap() throws Exception {
     List<String> command =
         TestJvm.client(SmallHeap.class, "-Xmx64m", "-Dmebibytes=" + (SmallHeap.BYTES >> 20));

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Whatever a user gets wrong, or finds broken, ends in one line that says what and why, and in the
 /// exit code of the contract: 1 refused or failed, 2 wrong usage.
-@LentCluster
+@ExclusiveCluster
 class BadInputTest {
   /// One command and what must come of it.
   private record Case(int exitCode, String words, List<String> command) {

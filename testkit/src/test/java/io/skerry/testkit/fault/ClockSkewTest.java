@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
 import io.skerry.proto.security.Pem;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.promise.Contents;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers whose wall clocks are off, at start and while they run: named by `health` with the
 /// amount, and no reason to refuse a file to anybody.
 @Order(1)
+@Tag("e2e")
+@Requires(Feature.FAKETIME)
 class ClockSkewTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final byte[] CONTENT = Contents.of(1, 2_000_000);
@@ -40,7 +45,7 @@ class ClockSkewTest {
   void aStorageNodeIsNamedAndServes() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(
-                new ClusterSpec(1, 3, 1, "256m"),
+                new ClusterSpec(1, 3, 1, "256m").withProcesses(),
                 directory.resolve("cluster"),
                 server -> withFakeClock(server, ""));
         Skerry admin = cluster.connect("admin");
@@ -72,7 +77,7 @@ class ClockSkewTest {
   void aLeaderGivesWayAndNothingIsLost() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(
-                new ClusterSpec(3, 0, 1, "256m"),
+                new ClusterSpec(3, 0, 1, "256m").withProcesses(),
                 directory.resolve("cluster"),
                 server -> withFakeClock(server, "m"));
         Skerry admin = cluster.connect("admin");
@@ -109,7 +114,7 @@ class ClockSkewTest {
   }
 
   /// Gives a server that has not started yet a clock of its own, if its name begins so.
-  private void withFakeClock(ServerProcess server, String begins) {
+  private void withFakeClock(ClusterNode server, String begins) {
     if (server.name().startsWith(begins)) {
       clocks.give(server);
     }
@@ -133,7 +138,7 @@ class ClockSkewTest {
 
   private static void refusesToStart(LocalCluster cluster) {
     cluster.stop("s1");
-    ServerProcess.Ended ended = cluster.server("s1").startRefused();
+    ClusterNode.Ended ended = cluster.server("s1").startRefused();
     assertEquals(1, ended.exitCode());
     assertEquals(1, ended.error().size(), ended.toString());
     assertTrue(ended.error().getFirst().contains("clock says"), ended.toString());

@@ -3,8 +3,8 @@ package io.skerry.testkit.fault;
 import io.skerry.cli.relay.Cuts;
 import io.skerry.cli.relay.Relay;
 import io.skerry.cli.relay.Route;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.FreePorts;
-import io.skerry.testkit.cluster.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /// relay that knows who calls, as `skerry dev partition` has it.
 public final class CutNetwork implements AutoCloseable {
   private final Cuts cuts = new Cuts();
-  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<ClusterNode> servers = new CopyOnWriteArrayList<>();
   private final List<Relay> relays = new ArrayList<>();
   private final FreePorts ports;
 
@@ -31,7 +31,7 @@ public final class CutNetwork implements AutoCloseable {
   }
 
   /// Takes the port of a server that has not started yet, which listens elsewhere from now on.
-  public void enter(ServerProcess server) {
+  public void enter(ClusterNode server) {
     String role = server.name().startsWith("m") ? "metadata" : "storage";
     Path config = server.directory().resolve("conf/" + role + ".yaml");
     int behind = ports.next();
@@ -77,7 +77,7 @@ public final class CutNetwork implements AutoCloseable {
 
   private Map<String, Long> processes() {
     return servers.stream()
-        .filter(ServerProcess::alive)
-        .collect(Collectors.toMap(ServerProcess::name, ServerProcess::pid));
+        .filter(ClusterNode::alive)
+        .collect(Collectors.toMap(ClusterNode::name, ClusterNode::pid));
   }
 }

@@ -9,8 +9,8 @@ import io.skerry.client.ClusterDescription;
 import io.skerry.client.FileReader;
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.promise.Contents;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,10 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whatever `health` names, `explain` finds and says what to do; `node list` has every server.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class ExplainTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String FILE = "/demo/explained";

@@ -11,8 +11,9 @@ import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.ListServersRequest;
 import io.skerry.proto.servers.HostPort;
 import io.skerry.testkit.cluster.Commands;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Prerequisites;
 import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /// Connections without a certificate take no server's descriptors (ADR 0135).
-@LentCluster
+@ExclusiveCluster
 @EnabledOnOs(OS.LINUX)
 final class FloodTest {
   private static final int DESCRIPTORS = 1_024;
@@ -33,6 +34,7 @@ final class FloodTest {
 
   @Test
   void strangersMakeRoomAndWhoIsKnownStays(LocalCluster cluster) throws Exception {
+    Prerequisites.programs("prlimit");
     String address = cluster.metadataServers().getFirst();
     List<Socket> strangers = new ArrayList<>();
     limit(cluster, DESCRIPTORS);

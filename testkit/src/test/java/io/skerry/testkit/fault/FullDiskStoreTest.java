@@ -16,6 +16,8 @@ import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.SealedBlock;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,10 +29,13 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The chunk store on a disk that others fill to the last byte, past every reserve.
+@Tag("e2e")
+@Requires(Feature.ROOT)
 class FullDiskStoreTest {
   private static final int DISK_MEBIBYTES = 160;
   private static final long RESERVE_BYTES = 64L << 20;

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.promise.Contents;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// left out of writes, read all the same, and come back by themselves; metadata servers lead no
 /// more, and end with one line before they could answer wrongly.
 @Order(1)
+@Tag("e2e")
+@Requires(Feature.ROOT)
 class FullDiskTest {
   private static final int STORAGE_MEBIBYTES = 192;
   private static final int METADATA_MEBIBYTES = 512;
@@ -50,7 +55,7 @@ class FullDiskTest {
 
   @Test
   void fullStorageNodes() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m");
+    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withProcesses();
     try (LocalCluster cluster =
             LocalCluster.start(
                 spec,
@@ -87,7 +92,7 @@ class FullDiskTest {
     List<String> all = List.of("m1", "m2", "m3");
     try (LocalCluster cluster =
             LocalCluster.start(
-                new ClusterSpec(3, 0, 1, "256m"),
+                new ClusterSpec(3, 0, 1, "256m").withProcesses(),
                 directory.resolve("cluster"),
                 server -> onSmallDisk(server, "m", METADATA_MEBIBYTES));
         Skerry admin = cluster.connect("admin");
@@ -170,8 +175,8 @@ class FullDiskTest {
         .toList();
   }
 
-  private static void refusesToStart(ServerProcess server) throws Exception {
-    ServerProcess.Ended refused = server.startRefused();
+  private static void refusesToStart(ClusterNode server) throws Exception {
+    ClusterNode.Ended refused = server.startRefused();
     assertEquals(1, refused.exitCode());
     assertEquals(1, refused.error().size(), refused.toString());
     assertTrue(refused.error().getFirst().contains("free space there"), refused.toString());
@@ -186,7 +191,7 @@ class FullDiskTest {
   }
 
   /// Puts the data of a server that has not started yet on a small disk, if its name begins so.
-  private void onSmallDisk(ServerProcess server, String begins, int mebibytes) {
+  private void onSmallDisk(ClusterNode server, String begins, int mebibytes) {
     if (server.name().startsWith(begins)) {
       disks.add(SmallDisk.mountUnder(server.directory().resolve("data"), mebibytes));
     }

@@ -9,9 +9,9 @@ import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.Role;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,12 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server that cannot run ends with 1 and one line that says what, why and what to do, and has
 /// changed nothing of its data.
 @Order(1)
+@Tag("e2e")
 class RefusalTest {
   private static final String TLS_STORAGE = "conf/";
   private static final Duration YEARS = Duration.ofDays(800);
@@ -50,7 +52,9 @@ class RefusalTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = LocalCluster.start(new ClusterSpec(1, 0, 1, "256m"), directory.resolve("cluster"));
+    cluster =
+        LocalCluster.start(
+            new ClusterSpec(1, 0, 1, "256m").withProcesses(), directory.resolve("cluster"));
     cluster.addStorageNode();
     cluster.awaitStorageNodesUp(1);
     cluster.stop("s1");
@@ -231,7 +235,7 @@ class RefusalTest {
 
   /// The one line with which a server ends that is started.
   private static String refusal(String name) {
-    ServerProcess.Ended ended = cluster.server(name).startRefused();
+    ClusterNode.Ended ended = cluster.server(name).startRefused();
     assertEquals(1, ended.exitCode(), ended.toString());
     List<String> said = ended.error().stream().filter(line -> !line.isBlank()).toList();
     assertEquals(1, said.size(), ended.toString());

@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `skerry watch` as a process of its own, as scripts use it.
 @ExtendWith(SharedCluster.class)
+@Tag("e2e")
 class WatchCommandTest {
   private static final int SIGTERM_EXIT = 128 + 15;
 

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.SkerryException;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.history.NameRun.Mix;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P2 and P8: whatever happens to the metadata servers, one order explains what eight clients saw.
 /// [NameRun] says how to make it long.
 @Order(1)
-@LentCluster
+@ExclusiveCluster
 class HistoryUnderFaultsTest {
   private static final int DATA_GROUP = 1;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.CutNetwork;
 import io.skerry.testkit.fault.FakeClocks;
 import io.skerry.testkit.fault.PluggedDisk;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.TestReporter;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// say how to make them long.
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("e2e")
+@Requires({Feature.FAKETIME, Feature.LOOP_DEVICES})
 class HistoryUnderPartitionsTest {
   private static final int DATA_GROUP = 1;
   private static final int DISK_MEBIBYTES = 4_096;
@@ -44,6 +49,7 @@ class HistoryUnderPartitionsTest {
   /// Storage nodes are soon taken for down, and what was replaced is soon garbage.
   private static final ClusterSpec SPEC =
       new ClusterSpec(3, 0, 1, "256m")
+          .withProcesses()
           .withSetting("electionTimeoutMillis", ELECTION.toMillis())
           .withSetting("nodeLeaseMillis", 3_000)
           .withSetting("holdMillis", 2_000);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.skerry.testkit.cluster.Prerequisites;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -77,7 +77,7 @@ class MountEndTest extends MountScene {
   /// that moment about, so another process holds them.
   @Test
   void norDoesOneWhoseDescriptorsOutliveIt() throws Exception {
-    assumeRoot();
+    Prerequisites.root();
     MountProcess mount = mount("one");
     String script =
         """
@@ -97,7 +97,7 @@ class MountEndTest extends MountScene {
 
   @Test
   void oneThatHangsIsTakenAwayByForce() throws Exception {
-    assumeRoot();
+    Prerequisites.root();
     MountProcess mount = mount("one");
     Process inside =
         new ProcessBuilder("sh", "-c", "read -r line; exec ls")
@@ -115,9 +115,5 @@ class MountEndTest extends MountScene {
     } finally {
       shell(directory, "kill -CONT " + mount.pid());
     }
-  }
-
-  private static void assumeRoot() {
-    assumeTrue("root".equals(System.getProperty("user.name")), "skipped: needs root");
   }
 }

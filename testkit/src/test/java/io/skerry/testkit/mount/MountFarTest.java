@@ -21,6 +21,8 @@ import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.CliRun;
 import io.skerry.testkit.fault.FaultProxy;
 import io.skerry.testkit.promise.Contents;
@@ -45,6 +47,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +58,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// opens, so the bytes on the line say how many were opened. What saves time may fail on a busy
 /// machine and is tried again; what is read must be right each time.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("e2e")
+@Requires(Feature.FUSE)
 class MountFarTest {
   private static final int FILES = 20;
   private static final int SMALL = 4_000;
@@ -67,7 +72,6 @@ class MountFarTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    MountProcess.assumePossible();
     cluster = LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"));
     started.push(cluster);
     try (Skerry admin = cluster.connect("admin")) {

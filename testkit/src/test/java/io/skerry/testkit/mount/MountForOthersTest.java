@@ -3,12 +3,14 @@ package io.skerry.testkit.mount;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.IdRange;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Prerequisites;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +37,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /// several users.
 @ExtendWith(SharedCluster.class)
 @ResourceLock("for whom bob acts")
+@Tag("e2e")
+@Requires({Feature.FUSE, Feature.ROOT})
 class MountForOthersTest {
   /// A number that no user of the cluster has.
   private static final int STRANGER = 47_110;
@@ -57,8 +62,7 @@ class MountForOthersTest {
 
   @BeforeEach
   void connect(TestInfo test) throws Exception {
-    MountProcess.assumePossible();
-    assumeTrue("root".equals(System.getProperty("user.name")), "skipped: needs root");
+    Prerequisites.programs("setpriv");
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     admin = Optional.of(cluster.connect("admin"));
     alice = Optional.of(cluster.connect("alice"));

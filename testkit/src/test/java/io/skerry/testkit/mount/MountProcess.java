@@ -1,7 +1,5 @@
 package io.skerry.testkit.mount;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.skerry.cli.Main;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
@@ -32,11 +30,6 @@ public final class MountProcess implements AutoCloseable {
     this.folder = folder;
     this.log = log;
     this.process = process;
-  }
-
-  /// Skips the test where nothing can be mounted.
-  public static void assumePossible() {
-    assumeTrue(Files.exists(Path.of("/dev/fuse")), "skipped: /dev/fuse is missing here");
   }
 
   /// Mounts a path for a user.
@@ -179,7 +172,7 @@ public final class MountProcess implements AutoCloseable {
   /// By a program of the system, so that a test that breaks the mount still gets rid of it.
   private static void detach(Path folder) throws IOException, InterruptedException {
     Process running =
-        new ProcessBuilder("umount", "-l", folder.toString())
+        new ProcessBuilder("fusermount3", "-uz", folder.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();

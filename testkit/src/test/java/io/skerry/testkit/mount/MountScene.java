@@ -6,6 +6,8 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,12 +18,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// A directory of the shared cluster for each test, alice who changes it through the library, and
 /// mounts of it.
 @ExtendWith({SharedCluster.class, SharedMounts.class})
+@Tag("e2e")
+@Requires(Feature.FUSE)
 abstract class MountScene {
   static final StandardOpenOption READ = StandardOpenOption.READ;
   static final StandardOpenOption WRITE = StandardOpenOption.WRITE;
@@ -37,7 +43,7 @@ abstract class MountScene {
   /// `call` makes a call of the C library and answers "ok" or the name of the error.
   private static final String PYTHON =
       """
-      import ctypes, errno, os
+      import ctypes, errno, mmap, os
       from ctypes import c_long as long
       libc = ctypes.CDLL(None, use_errno=True)
       def call(name, *arguments):
@@ -55,7 +61,6 @@ abstract class MountScene {
 
   @BeforeEach
   void connect(LocalCluster given, SharedMounts.Running running, TestInfo test) throws Exception {
-    MountProcess.assumePossible();
     cluster = Optional.of(given);
     shared = Optional.of(running);
     alice = Optional.of(given.connect("alice"));
@@ -125,6 +130,15 @@ abstract class MountScene {
 
   static String python(Path folder, String script) throws Exception {
     return said(folder, "python3", "-c", PYTHON + script);
+  }
+
+  /// Reads a file through a memory mapping, in another process. A page fault in this JVM could
+  /// block a safepoint, and with it the in-process servers that must serve the page.
+  static byte[] mapped(Path file) throws Exception {
+    String script =
+        "print(mmap.mmap(os.open('%s', os.O_RDONLY), 0, prot=mmap.PROT_READ)[:].hex())"
+            .formatted(file);
+    return HexFormat.of().parseHex(python(Path.of("/"), script));
   }
 
   static String said(Path folder, String... command) throws Exception {

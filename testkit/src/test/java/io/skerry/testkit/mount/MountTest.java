@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -204,15 +203,16 @@ class MountTest extends MountScene {
   void filesCanBeMapped() throws Exception {
     Path file = folder("one").resolve("file");
     Files.write(file, bytes(100_000));
-    try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
-      MappedByteBuffer map = open.map(FileChannel.MapMode.READ_WRITE, 0, 100_000);
-      byte[] seen = new byte[100_000];
-      map.get(0, seen);
-      assertArrayEquals(bytes(100_000), seen);
-      map.put(50_000, new byte[10]);
-      map.force();
-      open.force(true);
-    }
+    assertArrayEquals(bytes(100_000), mapped(file));
+    String write =
+        """
+        descriptor = os.open('file', os.O_RDWR)
+        memory = mmap.mmap(descriptor, 0)
+        memory[50000:50010] = bytes(10)
+        memory.flush()
+        os.fsync(descriptor)
+        """;
+    assertEquals("", python(folder("one"), write));
     assertArrayEquals(new byte[10], Arrays.copyOfRange(stored("file"), 50_000, 50_010));
     assertEquals(100_000, stored("file").length);
   }

@@ -10,8 +10,10 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Servers hang and die while programs work on a mount; nothing goes wrong.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@LentCluster
+@ExclusiveCluster
+@Requires(Feature.FUSE)
 class MountUnderFaultsTest {
   private static final List<String> NODES = List.of("s1", "s2", "s3", "s4");
   private static final int PIECES = 60;
@@ -61,7 +64,6 @@ class MountUnderFaultsTest {
 
   @BeforeAll
   void start(LocalCluster given, @TempDir Path directory) throws Exception {
-    MountProcess.assumePossible();
     cluster = Optional.of(given);
     mount =
         Optional.of(

@@ -104,12 +104,7 @@ class P2KernelMemoryTest extends MountScene {
         byte[] changed = bytes(6_000 + 10 * round + i);
         Files.write(one.resolve("a/b/file"), changed);
         assertArrayEquals(changed, Files.readAllBytes(other.resolve("a/b/file")));
-        try (FileChannel open = FileChannel.open(other.resolve("a/b/file"), READ)) {
-          ByteBuffer mapped = open.map(FileChannel.MapMode.READ_ONLY, 0, changed.length);
-          byte[] seen = new byte[changed.length];
-          mapped.get(seen);
-          assertArrayEquals(changed, seen);
-        }
+        assertArrayEquals(changed, mapped(other.resolve("a/b/file")));
       }
       Files.move(one.resolve("a/b"), one.resolve("a/c"));
       assertFalse(Files.exists(other.resolve("a/b/file")));

@@ -3,19 +3,24 @@ package io.skerry.testkit.mount;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The next leader knows nothing of the names that a kernel keeps (ADR 0146).
-@LentCluster
+@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+@Requires(Feature.FUSE)
 class P2NamesOfALostLeaderTest {
   @Test
   void theyAreNotLentAgain(LocalCluster cluster, @TempDir Path home) throws Exception {
-    MountProcess.assumePossible();
     try (Skerry alice = cluster.connect("alice");
         MountProcess mount =
             MountProcess.start(cluster, "alice", "/demo", home.resolve("mount"), home)) {

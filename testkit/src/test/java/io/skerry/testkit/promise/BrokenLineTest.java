@@ -10,11 +10,13 @@ import io.skerry.testkit.fault.CutNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Single lines fail while all servers run, so that Raft sees no reason for an election.
+@Tag("e2e")
 final class BrokenLineTest {
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -24,7 +26,7 @@ final class BrokenLineTest {
 
   @Test
   void groupsAreLedByWhoHasAllHisLines() throws SkerryException {
-    ClusterSpec spec = ClusterSpec.standard().withStorage(0).withSites(3);
+    ClusterSpec spec = ClusterSpec.standard().withProcesses().withStorage(0).withSites(3);
     try (CutNetwork network = new CutNetwork(SERVERS.size());
         LocalCluster cluster = LocalCluster.start(spec, directory, network::enter);
         Skerry admin = cluster.connect("admin")) {

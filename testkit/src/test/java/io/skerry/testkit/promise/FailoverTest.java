@@ -9,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CheckFinding;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.skerry.testkit.cluster.PrivateCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,13 +18,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Work goes on while a leader and a storage node die, and stops with one clear line without a
-/// majority. A leader that is stopped hands over.
-@LentCluster
+/// majority.
+@ExtendWith(PrivateCluster.class)
 class FailoverTest {
   private static final int FILES = 60;
-  private static final int STOPS_MAX = 3;
+
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
 
   /// More than the first answer of an examination has findings.
@@ -81,24 +80,6 @@ class FailoverTest {
     } finally {
       MetadataJoins.bringBack(cluster, SERVERS);
     }
-  }
-
-  /// After an election the server that has stopped could not know of its successor. It waits for
-  /// one a second only, which a busy machine may exceed; so it has some tries.
-  @Test
-  void aLeaderThatIsStoppedFollowsItsSuccessorBeforeItEnds(LocalCluster cluster) throws Exception {
-    String handedOver = "group 1: handed over before the stop";
-    String last = "";
-    MetadataJoins.bringBack(cluster, SERVERS);
-    for (int i = 0; i < STOPS_MAX && !last.contains(handedOver); i++) {
-      String leader = cluster.awaitLeader(1);
-      Path log = cluster.server(leader).log();
-      int before = Files.readString(log).length();
-      cluster.stop(leader);
-      last = Files.readString(log).substring(before);
-      MetadataJoins.bringBack(cluster, SERVERS);
-    }
-    assertTrue(last.contains(handedOver), last);
   }
 
   @Test

@@ -14,8 +14,8 @@ import io.skerry.proto.security.JoinToken;
 import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.fault.FaultProxy;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -23,10 +23,11 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Joining may be repeated with the same token and key when its answer was lost, at any leader; for
 /// every other key the token is used up. An access token is exchanged by any leader, too.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class JoinAgainTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofSeconds(8);

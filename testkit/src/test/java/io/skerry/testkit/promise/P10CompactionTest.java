@@ -27,11 +27,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P10: workers put files together again that random writes have left in pieces, while people read
 /// and write them, and nobody can tell (P3); the space comes back.
+@Tag("e2e")
 class P10CompactionTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int HOLD_MILLIS = 15_000;
@@ -57,7 +59,8 @@ class P10CompactionTest {
 
   @Test
   void aDatabaseComesTogetherAgainWhileItIsUsedAndAWorkerDies() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("holdMillis", HOLD_MILLIS);
+    ClusterSpec spec =
+        new ClusterSpec(1, 3, 1, "256m").withProcesses("w1").withSetting("holdMillis", HOLD_MILLIS);
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {

@@ -13,8 +13,8 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,10 +24,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// P10: quotas hold to the byte, with many writers and when the leader dies.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class P10QuotaTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int WRITERS = 4;

@@ -19,12 +19,14 @@ import io.skerry.testkit.fault.CliRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P10: servers keep what was removed, bring it back, and let go of it by themselves.
 @ExtendWith(SharedCluster.class)
+@Order(1)
 class P10TrashTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int LENGTH = 100_000;

@@ -6,18 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.metadata.store.Directories;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The volume of a metadata server is missing, or set back to a snapshot (ADR 0133).
+@Tag("e2e")
 class P1CopiedDisksTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final byte[] CONTENT = Contents.of(1, 300_000);
@@ -27,8 +29,9 @@ class P1CopiedDisksTest {
   @Test
   void metadataThatIsMissingOrSetBackIsNotServed() throws Exception {
     try (LocalCluster cluster =
-        LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"))) {
-      ServerProcess server = cluster.server("m1");
+        LocalCluster.start(
+            new ClusterSpec(1, 3, 1, "256m").withProcesses("m1"), directory.resolve("cluster"))) {
+      ClusterNode server = cluster.server("m1");
       Path data = server.directory().resolve("data");
       cluster.kill("m1");
       Path snapshot = Files.move(data, directory.resolve("snapshot"));
@@ -69,7 +72,7 @@ class P1CopiedDisksTest {
         .until(() -> ByteBuffer.wrap(Files.readAllBytes(mark)).getLong() > 200);
   }
 
-  private static void assertRefused(ServerProcess server, String why) {
+  private static void assertRefused(ClusterNode server, String why) {
     String said = server.startRefused().error().toString();
     assertTrue(said.contains(why), said);
   }

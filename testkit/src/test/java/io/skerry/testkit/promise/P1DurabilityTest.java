@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// P1: what was acknowledged survives SIGKILL of every process at once.
-@LentCluster
+@ExclusiveCluster
 class P1DurabilityTest {
   private static final int FILES_BEFORE_KILL = 40;
 
@@ -31,7 +31,7 @@ class P1DurabilityTest {
 
     cluster.servers().forEach(server -> cluster.restart(server.name()));
     cluster.awaitLeader(1);
-    cluster.awaitStorageNodesUp(LentCluster.STORAGE_NODES);
+    cluster.awaitStorageNodesUp(ExclusiveCluster.STORAGE_NODES);
     try (Skerry alice = cluster.connect("alice")) {
       for (Map.Entry<String, Integer> file : acknowledged.entrySet()) {
         byte[] expected = Contents.of(file.getValue(), lengthOf(file.getValue()));
@@ -54,7 +54,7 @@ class P1DurabilityTest {
       writer.join(Duration.ofSeconds(60));
       assertFalse(writer.isAlive(), "the writer did not notice that the cluster is gone");
     }
-    for (ServerProcess server : cluster.servers()) {
+    for (ClusterNode server : cluster.servers()) {
       assertFalse(server.alive());
     }
     return acknowledged;

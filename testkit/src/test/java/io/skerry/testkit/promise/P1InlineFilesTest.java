@@ -11,7 +11,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.SmallFile;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Small files need a majority of the metadata servers and nothing else: they are written and read
 /// while every storage node is gone, and outlive the leader and then SIGKILL of all servers. Who
 /// has one open keeps what he opened.
-@LentCluster
+@ExclusiveCluster
 class P1InlineFilesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");

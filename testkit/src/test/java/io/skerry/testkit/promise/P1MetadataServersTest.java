@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,12 +21,14 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P1 and P2 while metadata servers come and go: what was acknowledged is there, and clients and
 /// storage nodes go on when all servers that they were configured with are gone.
 @Order(1)
+@Tag("e2e")
 class P1MetadataServersTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -45,7 +47,7 @@ class P1MetadataServersTest {
 
   @Test
   void allServersAreReplacedWhileClientsWriteAndNothingIsLost() throws Exception {
-    ClusterSpec spec = ClusterSpec.standard();
+    ClusterSpec spec = ClusterSpec.standard().withProcesses("m.");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
@@ -152,13 +154,13 @@ class P1MetadataServersTest {
 
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
     cli.succeed("node", "remove", name);
-    ServerProcess gone = cluster.server(name);
+    ClusterNode gone = cluster.server(name);
     await().atMost(PATIENCE).until(() -> !gone.alive());
     assertTrue(gone.logTail().contains("was removed from the cluster"), gone::logTail);
   }
 
-  private static void doesNotStartAgain(ServerProcess gone) {
-    ServerProcess.Ended ended = gone.startRefused();
+  private static void doesNotStartAgain(ClusterNode gone) {
+    ClusterNode.Ended ended = gone.startRefused();
     assertEquals(1, ended.exitCode());
     assertTrue(String.join("\n", ended.error()).contains("was removed from the cluster"));
   }
@@ -189,9 +191,9 @@ class P1MetadataServersTest {
   /// Every process ends and starts again, storage nodes with the configuration of the beginning.
   private static void everythingComesBack(LocalCluster cluster, Skerry alice) {
     List<String> names =
-        cluster.servers().stream().filter(ServerProcess::alive).map(ServerProcess::name).toList();
+        cluster.servers().stream().filter(ClusterNode::alive).map(ClusterNode::name).toList();
     cluster.killAll();
-    assertFalse(cluster.servers().stream().anyMatch(ServerProcess::alive));
+    assertFalse(cluster.servers().stream().anyMatch(ClusterNode::alive));
     names.forEach(cluster::restart);
     eventually(cluster, names, () -> alice.files().stat(WRITTEN));
     // An attempt that fails may have made the file.

@@ -11,9 +11,11 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.PluggedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,11 +29,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P1 when the power of a whole room fails: every machine loses what it had not synced, at the same
 /// moment. What was acknowledged is there afterwards, whole, and the metadata fits together.
+@Tag("e2e")
+@Requires(Feature.LOOP_DEVICES)
 class P1PowerCutTest {
   private static final int METADATA_MEBIBYTES = 512;
   private static final int STORAGE_MEBIBYTES = 384;
@@ -53,7 +58,7 @@ class P1PowerCutTest {
     disks.values().forEach(PluggedDisk::close);
   }
 
-  private void onItsOwnDisk(ServerProcess server) {
+  private void onItsOwnDisk(ClusterNode server) {
     int mebibytes = server.name().startsWith("m") ? METADATA_MEBIBYTES : STORAGE_MEBIBYTES;
     disks.put(server.name(), PluggedDisk.under(server.directory().resolve("data"), mebibytes));
   }
@@ -62,7 +67,9 @@ class P1PowerCutTest {
   void everythingAcknowledgedIsThereAfterThePowerHasFailed() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(
-            ClusterSpec.standard(), directory.resolve("cluster"), this::onItsOwnDisk)) {
+            ClusterSpec.standard().withProcesses(),
+            directory.resolve("cluster"),
+            this::onItsOwnDisk)) {
       othersGoOnWhileADiskHangs(cluster, "s2");
       othersGoOnWhileADiskHangs(cluster, cluster.awaitLeader(1));
       othersGoOnWithoutADiskThatFails(cluster, "s1");

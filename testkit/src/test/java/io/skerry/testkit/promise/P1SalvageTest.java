@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The majority of the metadata servers is lost, and nobody has made a backup. What a survivor has,
 /// most of it in its log alone, becomes a cluster with every file.
+@Tag("e2e")
 class P1SalvageTest {
   private static final int FILES = 12;
 
@@ -33,7 +35,8 @@ class P1SalvageTest {
   @Test
   void whatHasReachedOneSurvivorOutlivesTheMajority() throws Exception {
     try (LocalCluster cluster =
-        LocalCluster.start(new ClusterSpec(3, 3, 1, "256m"), directory.resolve("cluster"))) {
+        LocalCluster.start(
+            new ClusterSpec(3, 3, 1, "256m").withProcesses("m2"), directory.resolve("cluster"))) {
       try (Skerry admin = cluster.connect("admin")) {
         write(admin, 0, FILES / 2);
         cluster.kill("m1"); // nothing is acknowledged from now on that m2 has not

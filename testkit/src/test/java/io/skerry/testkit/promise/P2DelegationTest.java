@@ -14,7 +14,7 @@ import io.skerry.client.LeaderHints;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.fault.FaultProxy;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /// P2 with clients that answer from memory (ADR 0032): what somebody has changed with success is
 /// seen by everybody from then on, whatever has happened to those who had it in memory.
-@LentCluster
+@ExclusiveCluster
 class P2DelegationTest {
   private static final int DATA_GROUP = 1;
   private static final long CACHE_BYTES = 8 << 20;

@@ -16,6 +16,7 @@ import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Prerequisites;
 import io.skerry.testkit.mount.MountProcess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -118,8 +120,9 @@ class P3HeldVersionTest {
 
   @Test
   @Order(2)
+  @Tag("e2e")
   void aMountKeepsOnlyTheVersionThatItReads() throws IOException {
-    MountProcess.assumePossible();
+    Prerequisites.fuse();
     try (MountProcess mount =
             MountProcess.start(
                 cluster, "alice", "/demo", directory.resolve("mount"), directory.resolve("home"));

@@ -11,9 +11,9 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,11 +26,13 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P4: file bytes, file keys and capabilities reach no server's disk or log in clear, while the
 /// same search does find a file's name.
+@Tag("e2e")
 class P4CiphertextTest {
   private static final String NAME = "a-name-that-is-looked-for-9c1f";
   private static final byte[] MARKER = Contents.of(4711, 64);
@@ -42,7 +44,8 @@ class P4CiphertextTest {
   @Test
   void plaintextOccursInNoServersFolder() throws Exception {
     List<String> name = List.of(NAME);
-    try (LocalCluster cluster = LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(new ClusterSpec(1, 3, 1, "256m").withProcesses(), directory)) {
       try (Skerry alice = cluster.connect("alice")) {
         for (int length : LENGTHS) {
           write(alice.files(), "/demo/" + NAME + length, length);
@@ -130,7 +133,7 @@ class P4CiphertextTest {
   private static List<Path> filesWith(LocalCluster cluster, List<String> wanted)
       throws IOException {
     List<Path> found = new ArrayList<>();
-    for (ServerProcess server : cluster.servers()) {
+    for (ClusterNode server : cluster.servers()) {
       assertTrue(server.log().startsWith(server.directory()) && Files.size(server.log()) > 0);
       try (Stream<Path> files = Files.walk(server.directory())) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {

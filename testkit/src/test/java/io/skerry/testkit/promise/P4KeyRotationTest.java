@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// leaders die in the midst of it. Then the former master key is gone, every server starts again
 /// without it, and every file is read. Once the namespace's key is destroyed nobody reads any of
 /// them; only a backup from before brings them back.
+@Tag("e2e")
 class P4KeyRotationTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);
@@ -40,7 +42,8 @@ class P4KeyRotationTest {
 
   @Test
   void keysChangeUnderClientsAndAreDestroyedForGood() throws Exception {
-    ClusterSpec spec = new ClusterSpec(3, 3, 1, "256m").withSetting("nodeLeaseMillis", 3_000);
+    ClusterSpec spec =
+        new ClusterSpec(3, 3, 1, "256m").withProcesses("m.").withSetting("nodeLeaseMillis", 3_000);
     Path backup = directory.resolve("backup");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"))) {
       Path keyFile = directory.resolve("cluster/keys/master.key");

@@ -28,11 +28,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: an access token opens what its user may have, until it ends or is revoked, and nothing else.
 @ExtendWith(SharedCluster.class)
+@Order(1)
 class P5AccessTokenTest {
   /// The bound for removed rights.
   private static final Duration BOUND = Duration.ofSeconds(60);

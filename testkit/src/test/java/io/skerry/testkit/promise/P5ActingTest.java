@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
@@ -23,11 +26,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.slf4j.LoggerFactory;
 
 /// P5: who acts for others has their rights and no more, only for whom an administrator has said,
 /// and only as long.
@@ -237,9 +242,18 @@ class P5ActingTest {
   void whatIsTakenAwayIsGoneAndRefusalsAreWrittenDown() throws Exception {
     assertTrue(as(aliceHere).stat("/demo").isDirectory());
     allow();
-    refused(ErrorCode.NOT_PERMITTED, () -> as(aliceHere).stat("/demo"));
-    String audited = "bob for uid " + aliceHere.uid();
-    assertTrue(cluster.logTails().contains(audited), cluster.logTails());
+    Logger audit = (Logger) LoggerFactory.getLogger("audit");
+    ListAppender<ILoggingEvent> events = new ListAppender<>();
+    events.list = new CopyOnWriteArrayList<>();
+    events.start();
+    audit.addAppender(events);
+    try {
+      refused(ErrorCode.NOT_PERMITTED, () -> as(aliceHere).stat("/demo"));
+    } finally {
+      audit.detachAppender(events);
+    }
+    String logged = events.list.stream().map(ILoggingEvent::getKeyValuePairs).toList().toString();
+    assertTrue(logged.contains("bob for uid " + aliceHere.uid()), logged);
   }
 
   @Test

@@ -16,10 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: the audit log says who did what to which file, as far as the operator wants it.
+@Tag("e2e")
 class P5AuditTest {
   @TempDir static Path directory;
 
@@ -45,7 +47,8 @@ class P5AuditTest {
 
   @Test
   void permittedCallsAreWrittenWithTheirFiles() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 0, 1, "192m").withSetting("auditLevel", 2);
+    ClusterSpec spec =
+        new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("auditLevel", 2);
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {

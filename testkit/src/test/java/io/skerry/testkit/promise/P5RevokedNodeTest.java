@@ -10,18 +10,22 @@ import io.skerry.client.JoinClient;
 import io.skerry.client.JoinedIdentity;
 import io.skerry.client.NodeRevocation;
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.PrivateCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: the certificate of a server that is revoked opens nothing any more; a new one brings it back
 /// with all it has.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
 class P5RevokedNodeTest {
   /// The bound for removed rights.
   private static final Duration BOUND = Duration.ofSeconds(60);
@@ -39,9 +43,9 @@ class P5RevokedNodeTest {
       assertEquals(NodeRevocation.CERTIFICATES, admin.cluster().revokeNode("s1"));
       await().atMost(BOUND).until(() -> node(admin, "s1").state().equals("down"));
       assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
-      ServerProcess server = cluster.server("s1");
+      ClusterNode server = cluster.server("s1");
       cluster.stop("s1");
-      ServerProcess.Ended ended = server.startRefused();
+      ClusterNode.Ended ended = server.startRefused();
       assertTrue(String.join(" ", ended.error()).contains("was revoked"), ended.toString());
 
       String token = admin.cluster().createToken("storage", "s1", node.site(), node.rack(), BOUND);
@@ -50,7 +54,7 @@ class P5RevokedNodeTest {
       Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());
       Files.writeString(conf.resolve("key.pem"), joined.privateKey());
       cluster.restart("s1");
-      cluster.awaitStorageNodesUp(LentCluster.STORAGE_NODES);
+      cluster.awaitStorageNodesUp(ExclusiveCluster.STORAGE_NODES);
       await().atMost(BOUND).until(() -> admin.cluster().health().problems().isEmpty());
     }
   }

@@ -12,14 +12,15 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: who has another's file open for writing outlasts a change of its mode until he closes it.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class P5WriteRightTest {
   private static final String PATH = "/demo/write-right";
   private static final CreateOptions UPDATING = CreateOptions.defaults().updating();

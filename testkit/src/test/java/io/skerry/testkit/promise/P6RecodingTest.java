@@ -21,12 +21,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6: contents go from one coding to another and back into copies, while servers die and without a
 /// change that readers could see. Then the cluster may shrink.
+@Tag("e2e")
 class P6RecodingTest {
   /// A chunk whose cutting has failed is tried again after two minutes.
   private static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -45,6 +47,7 @@ class P6RecodingTest {
   void fragmentsFollowTheCodingOfTheirNamespace() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 4, 1, "192m")
+            .withProcesses("w1")
             .withCapacity(1L << 30)
             .withSetting("holdMillis", 2_000)
             .withSetting("nodeLeaseMillis", 3_000)

@@ -25,12 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6, and operators who lose, add, drain and remove storage nodes while files are written: copies
 /// are made elsewhere before anything is given up, and the cluster is well without the nodes. A
 /// node that joins when everything is written gets its part of the old data.
+@Order(1)
 class P6RepairTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(300);

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.PluggedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,11 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A storage node with three disks loses one that hangs and one that fails: it stays, says so, and
 /// gets back what it had there.
+@Tag("e2e")
+@Requires(Feature.LOOP_DEVICES)
 class P7LostDiskTest {
   private static final int DISK_MEBIBYTES = 512;
   private static final int FILES = 40;
@@ -37,7 +42,7 @@ class P7LostDiskTest {
     disks.forEach(PluggedDisk::close);
   }
 
-  private void withThreeDisks(ServerProcess server) {
+  private void withThreeDisks(ClusterNode server) {
     if (!server.name().equals("s1")) {
       return;
     }
@@ -57,7 +62,8 @@ class P7LostDiskTest {
 
   @Test
   void aNodeGoesOnWithoutSomeOfItsDisksAndTakesThemBack() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("holdMillis", 2_000);
+    ClusterSpec spec =
+        new ClusterSpec(1, 3, 1, "256m").withProcesses("s1").withSetting("holdMillis", 2_000);
     try (LocalCluster cluster = LocalCluster.start(spec, directory, this::withThreeDisks);
         Skerry admin = cluster.connect("admin")) {
       write(admin, 0, FILES);

@@ -24,8 +24,8 @@ import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.fault.FaultProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,10 +35,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P8: a request whose reply was lost with its leader is applied once, and the retry gets the first
 /// outcome.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class P8ExactlyOnceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

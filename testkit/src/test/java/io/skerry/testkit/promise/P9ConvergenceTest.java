@@ -30,12 +30,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P9: what is changed on a storage node behind its back is found within seconds, named by health,
 /// and put right: what is missing or other is fetched again, what nothing refers to is deleted, and
 /// what is of an older incarnation is kept. Bytes that rot are found by reading, and replaced.
+@Order(1)
 class P9ConvergenceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(100);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
-import io.skerry.testkit.cluster.LentCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,10 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An administrator stops what the cluster does by itself, and lets it go on.
-@LentCluster
+@ExtendWith(PrivateCluster.class)
 class PausedJobsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int FILES = 8;

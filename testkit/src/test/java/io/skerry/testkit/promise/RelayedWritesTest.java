@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client at another site than all storage nodes sends what it writes once; one node passes it
 /// on.
+@Tag("e2e")
 class RelayedWritesTest {
   private static final int CHUNK = 16 << 20;
   private static final int LENGTH = 5 * CHUNK + 77;
@@ -35,7 +37,9 @@ class RelayedWritesTest {
 
   @BeforeAll
   static void start() {
-    cluster = LocalCluster.start(new ClusterSpec(1, 4, 1, "256m"), directory.resolve("cluster"));
+    cluster =
+        LocalCluster.start(
+            new ClusterSpec(1, 4, 1, "256m").withProcesses("s."), directory.resolve("cluster"));
   }
 
   @AfterAll

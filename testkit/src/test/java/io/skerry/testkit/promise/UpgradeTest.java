@@ -20,20 +20,22 @@ import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.ServerProcess;
 import io.skerry.testkit.fault.CliRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Servers of two format levels work together; what the newer one brings waits for the last of
 /// them, and then the older one is kept out.
+@Tag("e2e")
 class UpgradeTest {
   private static final Map<String, String> OLDER = Map.of("SKERRY_FORMAT_LEVEL", "1");
   private static final String CHUNKS = "skerry_storage_chunks_written_total ";
@@ -43,7 +45,7 @@ class UpgradeTest {
 
   @Test
   void theLevelRisesWithTheLastServerAndNeverFalls() throws Exception {
-    ClusterSpec spec = new ClusterSpec(1, 0, 1, "256m");
+    ClusterSpec spec = new ClusterSpec(1, 0, 1, "256m").withProcesses();
     try (LocalCluster cluster =
             LocalCluster.start(spec, directory.resolve("cluster"), it -> it.environment(OLDER));
         Skerry admin = cluster.connect("admin")) {
@@ -75,7 +77,7 @@ class UpgradeTest {
       for (String name : List.of("s1", "m1")) {
         cluster.kill(name);
         cluster.server(name).environment(OLDER);
-        ServerProcess.Ended ended = cluster.server(name).startRefused();
+        ClusterNode.Ended ended = cluster.server(name).startRefused();
         assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
       }
     }

@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -212,6 +213,7 @@ final class LocksTest {
   }
 
   @Test
+  @Tag("e2e")
   void whoSleptCannotWriteUnderALockThatOthersHave() throws Exception {
     Process sleeper = sleeper("/demo/fenced");
     try (Skerry other = cluster.connect("alice");

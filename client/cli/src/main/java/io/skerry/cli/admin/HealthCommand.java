@@ -53,7 +53,9 @@ public final class HealthCommand implements Callable<Integer> {
         "divergent",
         report.divergent(),
         "activities",
-        report.activities());
+        report.activities(),
+        "warnings",
+        report.warnings());
   }
 
   static Object json(HealthReport.Problem problem) {
@@ -69,6 +71,7 @@ public final class HealthCommand implements Callable<Integer> {
     terminal.line("status: " + report.status());
     terminal.line("copies still to be made: " + report.debts());
     terminal.line("divergent replicas: " + report.divergent());
+    report.warnings().forEach(warning -> terminal.line("warning: " + warning));
     report.activities().forEach(terminal::line);
     for (HealthReport.Problem problem : report.problems()) {
       terminal.line("");

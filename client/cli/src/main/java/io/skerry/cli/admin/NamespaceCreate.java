@@ -4,10 +4,13 @@ import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
+import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.NamespaceStatus;
 import io.skerry.proto.types.SiteCopies;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,7 +39,10 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(names = "--mode", paramLabel = "MODE", description = "Octal mode (default: 755).")
   private String mode = "0";
 
-  @Option(names = "--copies", paramLabel = "N", description = "Copies of every chunk.")
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description = "Replicas of every chunk (default: 3; on a standalone server 1).")
   private int copies;
 
   @Option(names = "--min-copies", paramLabel = "N", description = "Copies a write waits for.")
@@ -97,13 +103,26 @@ public final class NamespaceCreate implements Callable<Integer> {
     return AsAdmin.run(
         shell,
         cluster -> {
-          NamespaceStatus made = cluster.createNamespace(spec);
-          String words = "created /" + made.name() + ", owner " + made.owner();
+          boolean single = copies == 0 && minCopies <= 1 && sites.isEmpty() && singleNode(cluster);
+          NamespaceStatus made = cluster.createNamespace(single ? spec.withCopies(1, 1) : spec);
+          String words =
+              "created /"
+                  + made.name()
+                  + ", owner "
+                  + made.owner()
+                  + (single ? ", with one replica because the cluster has one storage node" : "");
           shell.terminal().line(json ? Json.text(NamespaceList.json(made)) : words);
         });
   }
 
   private SiteCopies sites() {
     return sites.map(SitesText::parse).orElse(SiteCopies.ANYWHERE);
+  }
+
+  /// Whether the cluster has exactly one metadata server and one storage node, up or down.
+  private static boolean singleNode(ClusterAdmin cluster) throws IOException {
+    List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
+    return Collections.frequency(roles, "metadata") == 1
+        && Collections.frequency(roles, "storage") == 1;
   }
 }

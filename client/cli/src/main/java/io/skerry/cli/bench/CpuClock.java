@@ -19,6 +19,7 @@ record CpuClock(List<Long> servers) {
   static CpuClock of(Optional<LocalFile> local) {
     List<Long> pids = new ArrayList<>();
     if (local.isPresent()) {
+      PidFile.standalone(local.get().folder()).pid().ifPresent(pids::add);
       try (var nodes = Files.newDirectoryStream(local.get().folder().resolve("nodes"))) {
         for (Path node : nodes) {
           PidFile.in(node).pid().ifPresent(pids::add);

@@ -10,7 +10,9 @@ import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
+import io.skerry.proto.servers.HostPort;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,8 @@ import java.util.Optional;
 public final class Connections {
   /// People's certificates are not renewed, and the last administrator's locks everybody out.
   private static final Duration WARNING = Duration.ofDays(14);
+
+  private static final int CONNECT_MILLIS = 2_000;
 
   private final Shell shell;
 
@@ -127,6 +131,10 @@ public final class Connections {
     if (wanted.isPresent()) {
       return profiles.named(wanted.get());
     }
+    Optional<String> directory = shell.variable("SKERRY_DIR");
+    if (directory.isPresent()) {
+      return inDirectory(directory.get());
+    }
     Optional<LocalFile> local = LocalFile.of(shell.surroundings()).filter(Connections::running);
     Optional<LocalFile> foreign =
         local.isPresent() ? Optional.empty() : LocalFile.foreign(shell.surroundings());
@@ -138,12 +146,41 @@ public final class Connections {
     return local.map(LocalFile::profile).orElseGet(profiles::preset);
   }
 
+  /// An explicit directory never falls back to the default profile, which is another cluster.
+  private Profile inDirectory(String directory) {
+    LocalFile local =
+        LocalFile.of(shell.surroundings())
+            .orElseThrow(() -> Failure.of("SKERRY_DIR: no cluster in " + directory));
+    if (!running(local) && !reachable(local.profile())) {
+      throw Failure.of(
+          "the cluster in %s is not running; start it with: %s dev start"
+              .formatted(directory, shell.command()));
+    }
+    return local.profile();
+  }
+
+  /// Servers that run on other machines or under `skerry server ROLE` leave no pid file.
+  private static boolean reachable(Profile profile) {
+    for (String server : profile.knownServers()) {
+      try (Socket socket = new Socket()) {
+        socket.connect(HostPort.parse(server).socketAddress(), CONNECT_MILLIS);
+        return true;
+      } catch (IOException | IllegalArgumentException e) {
+        // Try the next server.
+      }
+    }
+    return false;
+  }
+
   private Optional<String> wanted(Optional<String> named) {
     return named.or(() -> shell.globals().cluster()).or(() -> shell.variable("SKERRY_CLUSTER"));
   }
 
   /// Whether any server of a local cluster lives.
   public static boolean running(LocalFile local) {
+    if (PidFile.standalone(local.folder()).alive()) {
+      return true;
+    }
     try (var nodes = Files.newDirectoryStream(local.folder().resolve("nodes"))) {
       for (Path node : nodes) {
         if (PidFile.in(node).alive()) {

@@ -17,6 +17,11 @@ public record PidFile(Path path) {
     return new PidFile(node.resolve("pid"));
   }
 
+  /// Returns the pid file of the standalone server that uses this directory.
+  public static PidFile standalone(Path directory) {
+    return new PidFile(directory.resolve("standalone.pid"));
+  }
+
   /// Remembers a process that lives now.
   public void write(long pid) throws IOException {
     String started = field(pid, START_TIME).orElse("0");

@@ -2,18 +2,18 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.dev.LocalLayout.Description;
 import io.skerry.cli.setup.InitRun;
-import io.skerry.cli.setup.NodeFiles;
 import io.skerry.cli.setup.ServerRole;
-import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
+import io.skerry.client.ClusterAdmin;
+import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.config.Yaml;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Makes a local cluster and brings all its servers up, in the order of a real installation: init,
@@ -23,6 +23,7 @@ public final class ClusterStart {
   private static final Duration LEADER = Duration.ofSeconds(90);
   private static final Duration NODES = Duration.ofSeconds(90);
   private static final Duration VOTES = Duration.ofSeconds(90);
+  private static final Duration REPLICATION = Duration.ofMinutes(10);
   private static final Duration CALL = Duration.ofSeconds(30);
   private static final Duration PROBE = Duration.ofSeconds(5);
 
@@ -38,15 +39,117 @@ public final class ClusterStart {
 
   /// Makes the cluster if there is none, and starts every server that does not run.
   public void run(LocalPlan plan) throws IOException {
-    cluster.locked(() -> up(plan));
-    if (shell.variable(ServerProcess.RECORD).isEmpty()) {
-      Training.start(shell, layout.folder());
+    cluster.locked(
+        () -> {
+          new StandaloneProcess(layout).awaitInitialized();
+          if (!cluster.exists()) {
+            make(plan);
+          }
+          up();
+        });
+  }
+
+  /// Starts the existing cluster, or a new standalone server if there is none. Either has the
+  /// sample users and /demo afterwards.
+  public void runDemo() throws IOException {
+    if (!cluster.exists()) {
+      StandaloneDirectory.requireUsable(layout);
+    } else if (!layout.readOrFail().demo()) {
+      throw Failure.of(
+          layout.folder() + " holds a server without the sample users; choose another --dir");
+    }
+    cluster.locked(cluster.exists() ? this::up : this::startStandalone);
+  }
+
+  /// Converts a standalone server to a multi-process cluster and replicates its data. If this is
+  /// interrupted, the next `dev start` completes it.
+  void grow(LocalPlan plan) throws IOException {
+    cluster.locked(
+        () -> {
+          Description before = layout.readOrFail();
+          requireLoopback(before);
+          // Free ports are chosen while the existing nodes hold theirs.
+          up();
+          List<LocalNode> nodes =
+              plan.nodes().stream()
+                  .map(node -> before.node(node.name()).orElse(node).inOwnProcess())
+                  .toList();
+          requireNoOtherNodes(nodes, before);
+          shell.terminal().step("converting the standalone server to a cluster; its data is kept");
+          ClusterStop.stop(cluster.processes());
+          Files.writeString(layout.folder().resolve(LocalLayout.GROWING), "");
+          layout.write(before.withNodes(nodes));
+          up();
+        });
+  }
+
+  private void requireNoOtherNodes(List<LocalNode> planned, Description before) throws IOException {
+    try (Skerry admin = cluster.admin(CALL)) {
+      for (var node : admin.cluster().describe().nodes()) {
+        if (before.node(node.name()).isEmpty()) {
+          throw Failure.of(
+              node.name() + " was added with skerry join; add further nodes the same way");
+        }
+      }
+    }
+    for (LocalNode node : before.nodes()) {
+      if (!planned.contains(node.inOwnProcess())) {
+        throw Failure.usage(
+            "--"
+                + node.role().word()
+                + " is too small to include the existing node "
+                + node.name());
+      }
     }
   }
 
-  private void up(LocalPlan plan) throws IOException {
-    if (!cluster.exists()) {
-      make(plan);
+  /// Nodes that `dev` adds listen on loopback, where the clients of other machines cannot connect.
+  private static void requireLoopback(Description description) {
+    if (!description.nodes().stream().allMatch(LocalNode::loopback)) {
+      throw Failure.of("this server accepts other machines; add nodes with: skerry join");
+    }
+  }
+
+  private void startStandalone() throws IOException {
+    timed(
+        "standalone server",
+        () -> {
+          StandaloneProcess server = new StandaloneProcess(layout);
+          server.start(shell);
+          server.awaitReady();
+          return "running in " + layout.folder();
+        });
+  }
+
+  private String replicate(ClusterAdmin admin) throws IOException {
+    int replicas = Math.min(Members.COPIES, cluster.processes(ServerRole.STORAGE).size());
+    List<String> names =
+        admin.namespaces().stream()
+            .filter(namespace -> namespace.copies() < replicas && namespace.sites().anywhere())
+            .map(NamespaceStatus::name)
+            .toList();
+    if (!names.isEmpty()) {
+      admin.raiseReplicas(names, replicas, 0);
+    }
+    shell
+        .terminal()
+        .step("copying existing data to the new nodes; progress: " + shell.command() + " health");
+    List<ServerProcess> servers = cluster.processes();
+    new Deadline(REPLICATION, "replication, which continues in the background,")
+        .await(
+            () ->
+                admin.describe().placementGroups().stream()
+                    .allMatch(
+                        group -> Collections.frequency(group.states(), "full") >= group.copies()),
+            () -> kept(servers).forEach(ServerProcess::checkAlive));
+    Files.delete(layout.folder().resolve(LocalLayout.GROWING));
+    return replicas + " of all data";
+  }
+
+  private void up() throws IOException {
+    if (layout.readOrFail().nodes().stream().allMatch(LocalNode::embedded)) {
+      startStandalone();
+      return;
     }
     Relays relays = new Relays(cluster);
     if (relays.used()) {
@@ -59,6 +162,9 @@ public final class ClusterStart {
         timed("new metadata servers", () -> joinMetadata(members));
       }
       timed("storage nodes and workers", () -> startOthers(members));
+      if (Files.exists(layout.folder().resolve(LocalLayout.GROWING))) {
+        timed("replicas", () -> replicate(admin.cluster()));
+      }
     }
     layout.write(layout.readOrFail());
   }
@@ -68,9 +174,10 @@ public final class ClusterStart {
     cluster.locked(
         () -> {
           Description before = layout.readOrFail();
+          requireLoopback(before);
           List<LocalNode> nodes = new ArrayList<>(before.nodes());
           nodes.add(new Relays(cluster).used() ? Relays.behind(node) : node);
-          layout.write(new Description(before.cluster(), nodes));
+          layout.write(before.withNodes(nodes));
           try (Skerry admin = cluster.admin(CALL)) {
             Members members = new Members(cluster, admin);
             timed(
@@ -118,13 +225,12 @@ public final class ClusterStart {
   private void make(LocalPlan plan) throws IOException {
     List<LocalNode> nodes = plan.nodes();
     layout.begin();
-    NodeFiles.createPrivateFolder(layout.folder().resolve("keys"));
-    NodeFiles.createPrivateFolder(layout.folder().resolve("identities"));
     try {
       timed(
           "cluster",
           () -> {
-            Description description = new Description(init(nodes), nodes);
+            String name = InitRun.run(shell, layout.writeInitSpec(nodes), INIT_SECONDS);
+            Description description = new Description(name, nodes, /* demo= */ true);
             layout.write(description);
             return description.cluster() + " in " + layout.folder();
           });
@@ -134,40 +240,6 @@ public final class ClusterStart {
         layout.delete();
       }
     }
-  }
-
-  /// Runs `init` of the metadata server and answers the cluster's name.
-  private String init(List<LocalNode> nodes) throws IOException {
-    List<Object> servers = new ArrayList<>();
-    for (LocalNode node : nodes) {
-      if (node.role() == ServerRole.METADATA) {
-        servers.add(
-            Json.object(
-                "node", node.name(),
-                "site", node.site(),
-                "rack", node.rack(),
-                "host", LocalNode.HOST,
-                "port", node.port(),
-                "joinPort", node.joinPort(),
-                "statusPort", node.statusPort(),
-                "directory", layout.node(node.name()).toString()));
-      }
-    }
-    Path spec = layout.folder().resolve("init.yaml");
-    Files.writeString(
-        spec,
-        Yaml.text(
-            Json.object(
-                "dataGroups",
-                1,
-                "masterKey",
-                layout.masterKey().toString(),
-                "metadata",
-                servers,
-                "admin",
-                Json.object(
-                    "name", "admin", "directory", layout.identityFolder("admin").toString()))));
-    return InitRun.run(shell, spec, INIT_SECONDS);
   }
 
   private String startMetadata() throws IOException {
@@ -181,9 +253,7 @@ public final class ClusterStart {
     try (Skerry admin = cluster.admin(PROBE)) {
       new Deadline(LEADER, "the election of a leader")
           .await(
-              () ->
-                  admin.cluster().describe().groups().stream()
-                      .allMatch(group -> group.leader().isPresent()),
+              new Members(cluster, admin)::leadersElected,
               () -> kept(servers).forEach(ServerProcess::checkAlive));
     }
     return names(servers) + " run, leaders elected";
@@ -202,7 +272,9 @@ public final class ClusterStart {
         });
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
     // While they come up; and the number of copies says which placement groups there shall be.
-    members.people(storage.size());
+    if (layout.readOrFail().demo()) {
+      members.people(storage.size());
+    }
     new Deadline(NODES, "the placement of storage nodes")
         .await(
             () -> members.placed(kept(storage)),
@@ -215,7 +287,7 @@ public final class ClusterStart {
     return servers.stream().filter(server -> !server.removed()).toList();
   }
 
-  private static String names(List<ServerProcess> processes) {
+  static String names(List<ServerProcess> processes) {
     return String.join(" ", processes.stream().map(process -> process.node().name()).toList());
   }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// A local cluster for trying and testing.
 @Command(
     name = "dev",
-    header = "Run a local cluster of separate processes.",
+    header = "Run a local cluster, or control a standalone server.",
     description = "Servers live in .skerry/nodes/NODE/{conf,data,log,pid}.",
     footerHeading = "%nExamples:%n",
     footer = {

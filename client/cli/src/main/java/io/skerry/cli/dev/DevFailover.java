@@ -87,7 +87,7 @@ public final class DevFailover implements Callable<Integer> {
       throw Failure.usage("--settle must not be negative");
     }
     LocalCluster cluster = directory.cluster(shell);
-    cluster.layout().readOrFail();
+    cluster.requireSeparateProcesses();
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
     long errors;

@@ -1,19 +1,33 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.setup.ServerRole;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.client.ClusterAdmin;
+import io.skerry.client.Skerry;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Kills servers at once.
 @Command(
     name = "kill",
     header = "Kill servers at once (SIGKILL).",
+    description = "Returns when health reports the server as down, which takes about 10 seconds.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev kill leader", "  skerry dev kill leader:1", "  skerry dev kill all"})
 public final class DevKill implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @Option(names = "--no-wait", description = "Do not wait until the cluster detects the failure.")
+  private boolean noWait;
+
   @Parameters(paramLabel = "NODE", description = "A name, leader, leader:GROUP or all.")
   private String node = "";
 
@@ -27,6 +41,36 @@ public final class DevKill implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return Signals.send(directory.cluster(shell), node, "KILL", "killed");
+    LocalCluster cluster = directory.cluster(shell);
+    List<ServerProcess> killed = Signals.send(cluster, node, "KILL", "killed");
+    new Deadline(TIMEOUT, "the exit of the killed servers")
+        .await(() -> killed.stream().noneMatch(ServerProcess::alive), () -> {});
+    if (!noWait && killed.size() == 1 && hasQuorum(cluster)) {
+      awaitReported(cluster, killed.getFirst().node());
+    }
+    return ExitCode.DONE;
+  }
+
+  private static boolean hasQuorum(LocalCluster cluster) {
+    long running =
+        cluster.processes(ServerRole.METADATA).stream()
+            .filter(it -> it.state().equals("running"))
+            .count();
+    return 2 * running > cluster.metadataServers().size();
+  }
+
+  private void awaitReported(LocalCluster cluster, LocalNode killed) {
+    shell.terminal().note("waiting until the cluster detects the failure (skip with --no-wait)");
+    try (Skerry admin = cluster.admin(TIMEOUT)) {
+      new Deadline(TIMEOUT, "failure detection")
+          .await(() -> reported(admin.cluster(), killed.name()), () -> {});
+    } catch (Failure e) {
+      shell.terminal().note(e.line()); // the kill itself has succeeded
+    }
+  }
+
+  private static boolean reported(ClusterAdmin cluster, String name) throws IOException {
+    return cluster.describe().nodes().stream()
+        .noneMatch(it -> it.name().equals(name) && it.state().equals("up"));
   }
 }

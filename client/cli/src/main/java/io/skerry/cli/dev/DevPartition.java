@@ -61,6 +61,7 @@ public final class DevPartition implements Callable<Integer> {
   }
 
   private int on(LocalCluster cluster) throws IOException {
+    cluster.requireSeparateProcesses();
     if (cluster.processes().stream().noneMatch(ServerProcess::alive)) {
       throw Failure.of("the cluster does not run; start it with: skerry dev start");
     }

@@ -1,5 +1,6 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -27,6 +28,7 @@ public final class DevPause implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return Signals.send(directory.cluster(shell), node, "STOP", "paused");
+    Signals.send(directory.cluster(shell), node, "STOP", "paused");
+    return ExitCode.DONE;
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,7 +17,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "start",
     header = "Start the local cluster; make it first if there is none.",
-    description = "Without options it starts what is there.",
+    description =
+        "Without options, starts the existing cluster or standalone server. With options, converts"
+            + " a standalone server to a multi-process cluster and replicates its data.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry dev start",
@@ -54,8 +57,14 @@ public final class DevStart implements Callable<Integer> {
         new LocalPlan(
             metadata.orElse(METADATA), storage.orElse(STORAGE), worker.orElse(1), sites.orElse(1));
     Optional<Description> present = cluster.layout().read();
-    present.ifPresent(this::checkSame);
-    new ClusterStart(cluster).run(plan);
+    boolean sized = Stream.of(metadata, storage, worker, sites).anyMatch(Optional::isPresent);
+    if (sized && present.filter(Description::standalone).isPresent()) {
+      new ClusterStart(cluster).grow(plan);
+    } else {
+      present.ifPresent(this::checkSame);
+      new ClusterStart(cluster).run(plan);
+    }
+    Training.start(shell, cluster.layout().folder());
     shell.terminal().line("");
     new StatusText(cluster).print(shell.terminal());
     shell.terminal().line("");
@@ -64,7 +73,9 @@ public final class DevStart implements Callable<Integer> {
           .terminal()
           .line("For the other commands: export SKERRY_DIR=" + cluster.layout().folder());
     }
-    shell.terminal().line("Try: skerry ls -l /demo   skerry put FILE /demo   skerry dev status");
+    shell
+        .terminal()
+        .line("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(shell.command()));
     return ExitCode.DONE;
   }
 

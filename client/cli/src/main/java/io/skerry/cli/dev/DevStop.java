@@ -26,15 +26,19 @@ public final class DevStop implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     LocalCluster cluster = directory.cluster(shell);
+    new StandaloneProcess(cluster.layout()).awaitInitialized();
     cluster.layout().readOrFail();
     cluster.locked(
         () -> {
           List<ServerProcess> processes = cluster.processes();
-          long alive = processes.stream().filter(ServerProcess::alive).count();
+          long alive =
+              processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
           List<String> killed = ClusterStop.stop(processes);
           new Relays(cluster).stop();
           String forced = killed.isEmpty() ? "" : "; had to kill " + String.join(" ", killed);
-          shell.terminal().line("stopped " + alive + " servers" + forced);
+          shell
+              .terminal()
+              .line("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
         });
     return ExitCode.DONE;
   }

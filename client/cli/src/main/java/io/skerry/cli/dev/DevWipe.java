@@ -34,11 +34,14 @@ public final class DevWipe implements Callable<Integer> {
     }
     cluster.locked(
         () -> {
+          StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
+          standalone.awaitInitialized();
           if (cluster.exists()) {
             ClusterStop.stop(cluster.processes());
             new Relays(cluster).stop();
           }
           cluster.layout().delete();
+          standalone.deleteFiles();
         });
     Files.deleteIfExists(folder.resolve("lock"));
     try (var left = Files.newDirectoryStream(folder)) {

@@ -86,7 +86,11 @@ public final class LocalCluster {
 
   /// Connects as the administrator.
   public Skerry admin(Duration callTimeout) {
-    return admin(metadataServers(), callTimeout);
+    List<String> local = metadataServers();
+    // All local metadata servers may have been replaced by ones that were added with `join`.
+    return admin(
+        local.isEmpty() ? new LocalFile(layout.folder()).profile().knownServers() : local,
+        callTimeout);
   }
 
   /// Addresses of the metadata servers that were not removed.
@@ -140,11 +144,14 @@ public final class LocalCluster {
     }
   }
 
-  /// The site of the last storage node: another one than the first's, when there are several.
-  public String farSite() {
-    return processes(ServerRole.STORAGE).stream()
-        .map(process -> process.node().site())
-        .reduce(LocalPlan.site(0), (first, second) -> first.compareTo(second) > 0 ? first : second);
+  /// Refuses a fault injection that needs one process per node.
+  void requireSeparateProcesses() {
+    if (layout.readOrFail().standalone()) {
+      throw Failure.of(
+          "this needs a multi-process cluster; convert the standalone server with: "
+              + shell.command()
+              + " dev start --metadata 3 --storage 3");
+    }
   }
 
   /// Prints the table of servers.

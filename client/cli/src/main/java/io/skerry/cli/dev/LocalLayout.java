@@ -2,18 +2,22 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.config.PidFile;
 import io.skerry.cli.relay.RelayFolder;
+import io.skerry.cli.setup.NodeFiles;
+import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Yaml;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// The folder of a local cluster and the file that describes it.
 public record LocalLayout(Path folder) {
   /// Only what `dev` made is ever deleted, in case --dir names a folder with other things in it.
-  private static final List<String> OURS =
+  static final List<String> OURS =
       List.of(
           "nodes",
+          LocalLayout.INITIALIZING,
+          LocalLayout.GROWING,
           "keys",
           "identities",
           "hints",
@@ -35,14 +41,29 @@ public record LocalLayout(Path folder) {
           LocalFile.FILE + ".new");
 
   /// There from before the first of those until the description is written.
-  private static final String BEGUN = "begun";
+  static final String BEGUN = "begun";
 
-  private static final String DEFAULT_IDENTITY = "alice";
+  /// Marker file: the first start of a standalone server has not completed.
+  static final String INITIALIZING = "initializing";
+
+  /// Marker file: the conversion of a standalone server to a cluster has not completed.
+  static final String GROWING = "growing";
 
   /// What the file says.
-  public record Description(String cluster, List<LocalNode> nodes) {
+  ///
+  /// @param demo whether the cluster has the sample users alice and bob and the namespace /demo
+  public record Description(String cluster, List<LocalNode> nodes, boolean demo) {
     public Description {
       nodes = List.copyOf(nodes);
+    }
+
+    /// Whether any node runs inside a standalone server.
+    public boolean standalone() {
+      return nodes.stream().anyMatch(LocalNode::embedded);
+    }
+
+    Description withNodes(List<LocalNode> changed) {
+      return new Description(cluster, changed, demo);
     }
 
     public Optional<LocalNode> node(String name) {
@@ -70,9 +91,15 @@ public record LocalLayout(Path folder) {
     return node(node.name()).resolve("conf").resolve(node.role().word() + ".yaml");
   }
 
-  /// Whether a metadata server has written down that it was taken out of the cluster.
-  boolean removed(String name) {
-    return Files.exists(node(name).resolve("data").resolve("removed"));
+  /// Whether a node has recorded that it was removed from the cluster.
+  public boolean removed(String name) {
+    return Files.exists(node(name).resolve("data/removed"))
+        || Files.exists(node(name).resolve("removed"));
+  }
+
+  /// Records that the cluster has removed a node, so that it is not started again.
+  public void markRemoved(String name) throws IOException {
+    Files.writeString(node(name).resolve("removed"), "");
   }
 
   public PidFile pid(String name) {
@@ -99,7 +126,8 @@ public record LocalLayout(Path folder) {
     return Optional.of(
         new Description(
             yaml.textOrFail("cluster"),
-            yaml.sections("nodes").stream().map(LocalNode::of).toList()));
+            yaml.sections("nodes").stream().map(LocalNode::of).toList(),
+            yaml.textOrFail("identity").equals(Members.OWNER)));
   }
 
   public Description readOrFail() {
@@ -135,6 +163,13 @@ public record LocalLayout(Path folder) {
     Files.deleteIfExists(begun);
   }
 
+  /// Flushes a file, or the entries of a directory, to disk.
+  static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
+  }
+
   /// Deletes a file or a whole tree.
   static void delete(Path path) throws IOException {
     if (!Files.exists(path)) {
@@ -160,6 +195,31 @@ public record LocalLayout(Path folder) {
             return FileVisitResult.CONTINUE;
           }
         });
+  }
+
+  /// Writes the input of the metadata server's `init` and returns its path.
+  Path writeInitSpec(List<LocalNode> nodes) throws IOException {
+    NodeFiles.createPrivateFolder(folder.resolve("keys"));
+    NodeFiles.createPrivateFolder(folder.resolve("identities"));
+    List<Object> servers = new ArrayList<>();
+    for (LocalNode node : nodes) {
+      if (node.role() == ServerRole.METADATA) {
+        servers.add(
+            Json.object(
+                "node", node.name(),
+                "site", node.site(),
+                "rack", node.rack(),
+                "host", node.host(),
+                "port", node.port(),
+                "joinPort", node.joinPort(),
+                "statusPort", node.statusPort(),
+                "directory", node(node.name()).toString()));
+      }
+    }
+    Object admin = Json.object("name", "admin", "directory", identityFolder("admin").toString());
+    Map<String, Object> spec =
+        Json.object("masterKey", masterKey().toString(), "metadata", servers, "admin", admin);
+    return Files.writeString(folder.resolve("init.yaml"), Yaml.text(spec));
   }
 
   /// Writes the file whole or not at all.
@@ -188,7 +248,7 @@ public record LocalLayout(Path folder) {
             "authority",
             "identities/admin/authority.pem",
             "identity",
-            DEFAULT_IDENTITY,
+            description.demo() ? Members.OWNER : "admin",
             "identities",
             identities,
             "nodes",
@@ -196,6 +256,7 @@ public record LocalLayout(Path folder) {
     String head = "# A local cluster, written by `skerry dev`; its ports stay the same.\n";
     Path fresh = folder.resolve(LocalFile.FILE + ".new");
     Files.writeString(fresh, head + Yaml.text(values));
+    sync(fresh);
     Files.move(fresh, file(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     Files.deleteIfExists(folder.resolve(BEGUN));
   }

@@ -3,6 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.servers.HostPort;
 import java.util.Map;
 
 /// One server of a local cluster: who it is and which ports it keeps.
@@ -10,6 +11,8 @@ import java.util.Map;
 /// @param port of gRPC; 0 for a worker, which serves nothing
 /// @param joinPort of a metadata server; else 0
 /// @param listenPort where it listens when the relay has its port; 0 without a relay
+/// @param host the name or IP address that clients and other servers connect to
+/// @param embedded whether it runs inside the standalone server instead of its own process
 public record LocalNode(
     String name,
     ServerRole role,
@@ -18,25 +21,42 @@ public record LocalNode(
     int port,
     int joinPort,
     int statusPort,
-    int listenPort) {
+    int listenPort,
+    String host,
+    boolean embedded) {
   static final String HOST = "127.0.0.1";
 
   /// The gRPC address; for a worker that of its status page.
   public String address() {
-    return HOST + ':' + (port == 0 ? statusPort : port);
+    return port == 0 ? statusAddress() : new HostPort(host, port).toString();
   }
 
   /// Where it binds.
   String listenAddress() {
-    return listenPort == 0 ? address() : HOST + ':' + listenPort;
+    return bindHost() + ':' + (listenPort == 0 ? port : listenPort);
+  }
+
+  String bindHost() {
+    return loopback() ? host : "0.0.0.0";
+  }
+
+  /// Whether only this machine can connect to it.
+  public boolean loopback() {
+    return host.startsWith("127.");
+  }
+
+  LocalNode inOwnProcess() {
+    return new LocalNode(
+        name, role, site, rack, port, joinPort, statusPort, listenPort, host, false);
   }
 
   LocalNode behindRelay(int freePort) {
-    return new LocalNode(name, role, site, rack, port, joinPort, statusPort, freePort);
+    return new LocalNode(
+        name, role, site, rack, port, joinPort, statusPort, freePort, host, embedded);
   }
 
   String joinAddress() {
-    return HOST + ':' + joinPort;
+    return joinPort == 0 ? "" : new HostPort(host, joinPort).toString();
   }
 
   String statusAddress() {
@@ -45,14 +65,26 @@ public record LocalNode(
 
   Map<String, Object> yaml() {
     return Json.object(
-        "node", name,
-        "role", role.word(),
-        "site", site,
-        "rack", rack,
-        "port", port,
-        "joinPort", joinPort,
-        "statusPort", statusPort,
-        "listenPort", listenPort);
+        "node",
+        name,
+        "role",
+        role.word(),
+        "site",
+        site,
+        "rack",
+        rack,
+        "port",
+        port,
+        "joinPort",
+        joinPort,
+        "statusPort",
+        statusPort,
+        "listenPort",
+        listenPort,
+        "host",
+        host,
+        "embedded",
+        embedded);
   }
 
   static LocalNode of(Yaml yaml) {
@@ -64,6 +96,8 @@ public record LocalNode(
         yaml.number("port"),
         yaml.number("joinPort"),
         yaml.number("statusPort"),
-        yaml.number("listenPort", 0));
+        yaml.number("listenPort", 0),
+        yaml.text("host").orElse(HOST),
+        yaml.flag("embedded"));
   }
 }

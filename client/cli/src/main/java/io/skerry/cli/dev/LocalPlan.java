@@ -3,17 +3,24 @@ package io.skerry.cli.dev;
 import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Failure;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Which servers a new local cluster shall have; gives them names, sites, racks and free ports.
 public record LocalPlan(int metadata, int storage, int worker, int sites) {
   private static final int NODES_MAX = 26;
   private static final int PORTS_PER_NODE = 3;
+  private static final int FIRST_PORT = 10_000;
+  private static final int PORT_RANGE = 10_000;
+  private static final AtomicInteger NEXT_PORT =
+      new AtomicInteger(new Random().nextInt(PORT_RANGE));
 
   public LocalPlan {
     if (metadata < 1 || metadata > 9) {
@@ -64,26 +71,55 @@ public record LocalPlan(int metadata, int storage, int worker, int sites) {
         role == ServerRole.WORKER ? 0 : ports.remove(),
         role == ServerRole.METADATA ? ports.remove() : 0,
         ports.remove(),
-        0);
+        0,
+        LocalNode.HOST,
+        false);
+  }
+
+  /// Returns the three nodes of a standalone server.
+  ///
+  /// @param port the first port; the others have the same offsets as in a multi-machine
+  ///   installation. 0 selects free ports
+  static List<LocalNode> standalone(String host, int port, String site) throws IOException {
+    List<Integer> ports =
+        port == 0
+            ? List.copyOf(freePorts(6))
+            : List.of(port, port + 1, port + 2, port + 10, port + 12, port + 22);
+    return List.of(
+        new LocalNode(
+            "m1",
+            ServerRole.METADATA,
+            site,
+            "r1",
+            ports.get(0),
+            ports.get(1),
+            ports.get(2),
+            0,
+            host,
+            true),
+        new LocalNode(
+            "s1", ServerRole.STORAGE, site, "r1", ports.get(3), 0, ports.get(4), 0, host, true),
+        new LocalNode("w1", ServerRole.WORKER, site, "r1", 0, 0, ports.get(5), 0, host, true));
   }
 
   static int freePort() throws IOException {
     return freePorts(1).remove();
   }
 
-  /// Ports that are free now, all different because all are held at once.
+  /// Returns distinct ports that are free now. They are below the ephemeral range, so that no
+  /// outgoing connection takes the port of a server that is stopped.
   private static Deque<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> held = new ArrayList<>();
     Deque<Integer> ports = new ArrayDeque<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        held.add(socket);
-        ports.add(socket.getLocalPort());
+    for (int tried = 0; ports.size() < count; tried++) {
+      if (tried == PORT_RANGE) {
+        throw Failure.of(
+            "too few free ports from " + FIRST_PORT + " to " + (FIRST_PORT + PORT_RANGE));
       }
-    } finally {
-      for (ServerSocket socket : held) {
-        socket.close();
+      int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORT_RANGE;
+      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        ports.add(socket.getLocalPort());
+      } catch (BindException e) {
+        // In use; try the next one.
       }
     }
     return ports;

@@ -6,7 +6,6 @@ import io.skerry.client.ClusterDescription;
 import io.skerry.client.JoinClient;
 import io.skerry.client.JoinedIdentity;
 import io.skerry.client.NamespaceSpec;
-import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.UserAccount;
@@ -20,11 +19,11 @@ import java.util.Set;
 /// Lets servers and users of a local cluster join it, with real tokens.
 final class Members {
   private static final String NAMESPACE = "demo";
-  private static final String OWNER = "alice";
+  static final String OWNER = "alice";
   private static final int ATTEMPTS = 5;
 
   /// What a namespace has by default.
-  private static final int COPIES = 3;
+  static final int COPIES = 3;
 
   private static final Duration TOKEN = Duration.ofMinutes(10);
   private static final Duration JOIN = Duration.ofSeconds(30);
@@ -41,6 +40,7 @@ final class Members {
   void join(LocalNode node) throws IOException {
     JoinedIdentity identity =
         joined(
+            node.host(),
             () ->
                 admin
                     .cluster()
@@ -82,12 +82,20 @@ final class Members {
     for (String name : List.of(OWNER, "bob")) {
       user(name);
     }
-    List<NamespaceStatus> namespaces = admin.cluster().namespaces();
-    if (namespaces.stream().noneMatch(namespace -> namespace.name().equals(NAMESPACE))) {
-      NamespaceSpec demo = NamespaceSpec.of(NAMESPACE).withOwner(OWNER);
+    namespace(NamespaceSpec.of(NAMESPACE).withOwner(OWNER), storageNodes);
+  }
+
+  /// Creates a namespace unless it exists, with at most one replica per storage node.
+  void namespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
+    if (admin.cluster().namespaces().stream().noneMatch(it -> it.name().equals(spec.name()))) {
       boolean few = storageNodes < COPIES;
-      admin.cluster().createNamespace(few ? demo.withCopies(storageNodes, storageNodes) : demo);
+      admin.cluster().createNamespace(few ? spec.withCopies(storageNodes, storageNodes) : spec);
     }
+  }
+
+  /// Whether every metadata group has a leader.
+  boolean leadersElected() throws SkerryException {
+    return admin.cluster().describe().groups().stream().allMatch(it -> it.leader().isPresent());
   }
 
   private void user(String name) throws IOException {
@@ -103,7 +111,7 @@ final class Members {
     }
     if (!layout.hasIdentity(name)) {
       JoinedIdentity identity =
-          joined(() -> admin.cluster().createToken("user", name, "", "", TOKEN));
+          joined(LocalNode.HOST, () -> admin.cluster().createToken("user", name, "", "", TOKEN));
       NodeFiles.writeIdentity(layout.identityFolder(name), identity);
     }
   }
@@ -115,10 +123,10 @@ final class Members {
 
   /// A token is used up even when its answer comes too late, as on a machine that is busy starting
   /// servers; then another one helps.
-  private static JoinedIdentity joined(Tokens tokens) throws IOException {
+  private static JoinedIdentity joined(String host, Tokens tokens) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return JoinClient.join(tokens.next(), List.of(LocalNode.HOST, "localhost"), JOIN);
+        return JoinClient.join(tokens.next(), List.of(host, "localhost"), JOIN);
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.TOKEN_REFUSED || attempt == ATTEMPTS) {
           throw e;

@@ -82,7 +82,7 @@ final class Relays {
             nodes.add(behind(node));
           }
           if (!nodes.equals(before.nodes())) {
-            layout.write(new Description(before.cluster(), nodes));
+            layout.write(before.withNodes(nodes));
           }
           start();
           for (ServerProcess process : cluster.processes()) {
@@ -128,11 +128,7 @@ final class Relays {
     if (node.role() == ServerRole.METADATA) {
       try (Skerry admin = cluster.admin(CALL)) {
         new Deadline(LEADER, "the election of a leader")
-            .await(
-                () ->
-                    admin.cluster().describe().groups().stream()
-                        .allMatch(group -> group.leader().isPresent()),
-                process::checkAlive);
+            .await(new Members(cluster, admin)::leadersElected, process::checkAlive);
       }
     }
   }

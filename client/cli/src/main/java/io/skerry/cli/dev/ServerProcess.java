@@ -3,7 +3,6 @@ package io.skerry.cli.dev;
 import io.skerry.cli.config.PidFile;
 import io.skerry.cli.setup.HugePages;
 import io.skerry.cli.setup.ServerJvm;
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import java.io.IOException;
@@ -34,27 +33,37 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
 
   /// Starts it unless it runs.
   void start(Shell shell) throws IOException {
+    if (node.embedded()) {
+      new StandaloneProcess(layout).start(shell);
+      return;
+    }
     if (alive()) {
       return;
     }
-    Path home = layout.node(node.name());
-    Path log = layout.log(node.name());
-    Files.createDirectories(log.getParent() == null ? home : log.getParent());
-    List<String> command = new ArrayList<>();
-    if (Files.isExecutable(SETSID)) {
-      // A session of its own: an interrupt on the terminal must not reach servers.
-      command.add(SETSID.toString());
-    }
-    command.addAll(jvm(shell));
-    ProcessBuilder process =
-        new ProcessBuilder(command)
-            .directory(home.toFile())
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .redirectErrorStream(true);
+    ProcessBuilder process = detached(jvm(shell), layout.node(node.name()), log());
     process.environment().putIfAbsent(SUSPEND_SIGNAL, SUSPEND_SIGNAL_NUMBER);
     HugePages.ofMachine().askFor(node.role(), process.environment());
     pidFile().write(process.start().pid());
+  }
+
+  /// Prepares a process that outlives this command and appends its output to a log.
+  static ProcessBuilder detached(List<String> program, Path directory, Path log)
+      throws IOException {
+    Files.createDirectories(log.resolveSibling(""));
+    List<String> command = new ArrayList<>();
+    if (Files.isExecutable(SETSID)) {
+      command.add(SETSID.toString()); // Ctrl-C in the terminal must not reach the server
+    }
+    command.addAll(program);
+    return new ProcessBuilder(command)
+        .directory(directory.toFile())
+        .redirectInput(Path.of("/dev/null").toFile())
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .redirectErrorStream(true);
+  }
+
+  Path log() {
+    return node.embedded() ? new StandaloneProcess(layout).log() : layout.log(node.name());
   }
 
   private List<String> jvm(Shell shell) {
@@ -69,7 +78,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   }
 
   PidFile pidFile() {
-    return layout.pid(node.name());
+    return node.embedded() ? new StandaloneProcess(layout).pid() : layout.pid(node.name());
   }
 
   public boolean alive() {
@@ -79,14 +88,13 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   /// Whether it was taken out of the cluster and is not to be started any more. The cluster lists
   /// such a storage node or worker no more than one that has yet to report; it tells only them.
   boolean removed() {
-    return node.role() == ServerRole.METADATA
-        ? layout.removed(node.name())
-        : lastWords().contains("node " + node.name() + " was removed from the cluster");
+    return layout.removed(node.name())
+        || lastWords().contains("node " + node.name() + " was removed from the cluster");
   }
 
   /// running, paused, stopped or removed.
   String state() {
-    if (!alive()) {
+    if (!alive() || layout.removed(node.name())) {
       return removed() ? "removed" : "stopped";
     }
     return pidFile().paused() ? "paused" : "running";
@@ -113,7 +121,10 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
 
   /// What it said last, for a process that died.
   String lastWords() {
-    Path log = layout.log(node.name());
+    return lastLine(log());
+  }
+
+  static String lastLine(Path log) {
     try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
       long from = Math.max(0, file.length() - LAST_LINES_BYTES);
       byte[] bytes = new byte[(int) (file.length() - from)];
@@ -130,8 +141,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   /// Fails with its last words when it does not live.
   void checkAlive() {
     if (!alive()) {
-      throw Failure.of(
-          node.name() + " died: " + lastWords() + " (log: " + layout.log(node.name()) + ")");
+      throw Failure.of(node.name() + " died: " + lastWords() + " (log: " + log() + ")");
     }
   }
 }

@@ -1,26 +1,42 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Failure;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
-/// Sends signals to servers of a local cluster and says to which.
+/// Sends signals to the servers of a local cluster.
 final class Signals {
   private Signals() {}
 
-  static int send(LocalCluster cluster, String word, String signal, String past)
+  /// Signals each selected process once and prints the names of its nodes.
+  ///
+  /// @param selector a node name, `leader`, `leader:GROUP`, or `all`, which skips stopped servers
+  /// @param verb the word printed before the names
+  /// @return the nodes that received the signal
+  /// @throws Failure if a single node is selected and it is not running
+  static List<ServerProcess> send(LocalCluster cluster, String selector, String signal, String verb)
       throws IOException {
-    Terminal terminal = cluster.shell().terminal();
-    int exitCode = ExitCode.DONE;
-    for (ServerProcess process : cluster.selected(word)) {
-      String name = process.node().name();
+    List<ServerProcess> all = cluster.processes();
+    List<ServerProcess> signalled = new ArrayList<>();
+    for (ServerProcess process : cluster.selected(selector)) {
+      if (signalled.contains(process)) {
+        continue;
+      }
       if (process.signal(signal)) {
-        terminal.line(past + ' ' + name);
-      } else {
-        terminal.error(name + ": does not run");
-        exitCode = ExitCode.FAILED;
+        List<ServerProcess> sharing =
+            all.stream().filter(it -> it.pidFile().equals(process.pidFile())).toList();
+        signalled.addAll(sharing);
+        cluster.shell().terminal().step(verb + ' ' + ClusterStart.names(sharing));
+      } else if (process.alive()) {
+        throw Failure.of(process.node().name() + ": cannot be signalled by this user");
+      } else if (!selector.equals("all")) {
+        throw Failure.of(process.node().name() + ": not running");
       }
     }
-    return exitCode;
+    if (signalled.isEmpty()) {
+      cluster.shell().terminal().line("no server is running");
+    }
+    return signalled;
   }
 }

@@ -29,7 +29,8 @@ final class StatusText {
     boolean metadataRuns =
         processes.stream()
             .anyMatch(p -> p.node().role() == ServerRole.METADATA && p.state().equals("running"));
-    this.description = metadataRuns ? cluster.describe(ASK) : Optional.empty();
+    boolean external = cluster.metadataServers().isEmpty();
+    this.description = metadataRuns || external ? cluster.describe(ASK) : Optional.empty();
   }
 
   /// Whether every server runs.
@@ -56,10 +57,19 @@ final class StatusText {
               "state", process.state(),
               "cutOff", cutOff.contains(node.name()),
               "data", layout.node(node.name()).resolve("data"),
-              "log", layout.log(node.name())));
+              "log", process.log()));
     }
     return Json.object(
-        "cluster", local.cluster(), "dir", layout.folder(), "nodes", nodes, "groups", groups());
+        "cluster",
+        local.cluster(),
+        "dir",
+        layout.folder(),
+        "standalone",
+        local.standalone(),
+        "nodes",
+        nodes,
+        "groups",
+        groups());
   }
 
   private List<Object> groups() {
@@ -78,7 +88,9 @@ final class StatusText {
 
   void print(Terminal terminal) {
     LocalLayout layout = cluster.layout();
-    terminal.line(layout.readOrFail().cluster() + " in " + layout.folder());
+    Description local = layout.readOrFail();
+    terminal.line(
+        local.cluster() + " in " + layout.folder() + (local.standalone() ? " (standalone)" : ""));
     Table nodes = new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS");
     for (ServerProcess process : processes) {
       LocalNode node = process.node();

@@ -8,17 +8,18 @@ import java.nio.file.Path;
 
 /// Lets the launcher make its start-up cache in the background, now that there is a cluster to
 /// practise on.
-final class Training {
+public final class Training {
   private Training() {}
 
-  static void start(Shell shell, Path folder) throws IOException {
+  /// Returns at once; does nothing if the cache is up to date.
+  public static void start(Shell shell, Path folder) throws IOException {
     Path launcher = shell.distributionOrFail().resolve("bin").resolve("skerry");
     if (!Files.isExecutable(launcher)) {
       return;
     }
     File nowhere = Path.of("/dev/null").toFile();
     ProcessBuilder builder =
-        new ProcessBuilder(launcher.toString(), "ls", "-l", "/demo")
+        new ProcessBuilder(launcher.toString(), "ls", "-l", "/")
             .redirectInput(ProcessBuilder.Redirect.from(nowhere))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD);

@@ -185,7 +185,10 @@ public final class JoinCommand implements Callable<Integer> {
     if (!worker) {
       shell.terminal().line("others must reach it at " + addresses.advertise());
     }
-    shell.terminal().line("start it: skerry server " + identity.role() + " --config " + config);
+    shell
+        .terminal()
+        .line(
+            "start it: " + shell.command() + " server " + identity.role() + " --config " + config);
   }
 
   /// The address of this machine on its route to one of these servers; no packet is sent.

@@ -20,11 +20,14 @@ import picocli.CommandLine.Parameters;
         "Heap: SKERRY_SERVER_HEAP (default 512m). More options for Java: SKERRY_SERVER_OPTS.",
     footerHeading = "%nExamples:%n",
     footer = {
+      "  skerry server standalone --dir /var/lib/skerry     (see: skerry server standalone --help)",
       "  skerry server metadata --config /etc/skerry/m1/conf/metadata.yaml",
       "  skerry server storage --config /etc/skerry/s1/conf/storage.yaml"
     })
 public final class ServerCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "ROLE", description = "metadata, storage or worker.")
+  @Parameters(
+      paramLabel = "ROLE",
+      description = "metadata, storage, worker, or standalone for all three in one process.")
   private String role = "";
 
   @Option(names = "--config", paramLabel = "FILE", required = true, description = "Its settings.")

@@ -82,7 +82,8 @@ public final class ServerJvm {
   public static List<String> command(Shell shell, ServerRole role, List<String> arguments) {
     List<String> own = options(shell);
     List<String> options = new ArrayList<>();
-    if (!chosen(own, COMPILER_CHOSEN)) {
+    // RSA key generation in `init` is several times slower without the optimizing compiler.
+    if (!chosen(own, COMPILER_CHOSEN) && !arguments.contains("init")) {
       options.addAll(role == ServerRole.WORKER ? CIPHERS_FIRST : QUICK_COMPILER);
     }
     Path cache = cache(shell, role);

@@ -57,6 +57,11 @@ public record Shell(
                 "start this through bin/skerry of the distribution: its folder is not known"));
   }
 
+  /// Returns the word that runs this program from the user's shell, such as `./skerry`.
+  public String command() {
+    return variable("SKERRY_COMMAND").orElse("skerry");
+  }
+
   /// A local path as the user meant it.
   public Path local(String path) {
     return directory.resolve(path).normalize();

@@ -15,12 +15,15 @@ import io.skerry.client.config.Identity;
 import io.skerry.client.config.Profile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +110,21 @@ class ConnectionsTest {
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
   }
 
+  @Test
+  void anExplicitDirectoryNeverFallsBackToAnotherCluster() throws IOException {
+    Map<String, String> environment = Map.of("SKERRY_DIR", home.toString());
+    assertThrows(Failure.class, () -> select(environment, Optional.empty()));
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Files.writeString(
+          home.resolve("cluster.yaml"),
+          "cluster: local\nservers: [\"127.0.0.1:" + server.getLocalPort() + "\"]\n");
+      assertEquals("local", select(environment, Optional.empty()).name());
+    }
+    Files.writeString(home.resolve("cluster.yaml"), "cluster: local\nservers: [\"127.0.0.1:5\"]\n");
+    Failure stopped = assertThrows(Failure.class, () -> select(environment, Optional.empty()));
+    assertTrue(stopped.line().contains("not running"), stopped.line());
+  }
+
   private void runLocalCluster() throws IOException {
     Path node = Files.createDirectories(home.resolve(".skerry/nodes/m1"));
     Files.writeString(
@@ -123,8 +141,9 @@ class ConnectionsTest {
   }
 
   @Test
+  @Tag("e2e")
   void aLocalClusterOfSomebodyElseCountsOnlyIfItIsNamed() throws IOException {
-    assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "only root gives folders away");
+    assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "needs root");
     runLocalCluster();
     Path folder = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
 

@@ -39,7 +39,7 @@ class LocalPlanTest {
   @Test
   void descriptionIsReadAsItWasWritten() throws IOException {
     LocalLayout layout = new LocalLayout(folder);
-    Description written = new Description("skerry-1", new LocalPlan(1, 2, 1, 1).nodes());
+    Description written = new Description("skerry-1", new LocalPlan(1, 2, 1, 1).nodes(), true);
 
     layout.write(written);
 

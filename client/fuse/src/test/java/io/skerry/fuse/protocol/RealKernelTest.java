@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.fuse.linux.MountPoint;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,10 +12,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What lending names relies on, asked of Linux itself. It keeps all that it is told here.
+@Tag("e2e")
 final class RealKernelTest {
   private static final long RECEIPT = Long.MIN_VALUE | 7;
   private static final int SECONDS = 60;
@@ -58,7 +59,10 @@ final class RealKernelTest {
   @Test
   void aListingIsAcknowledgedAndItsNamesAreKeptUntilTheyAreDropped(@TempDir Path folder)
       throws Exception {
-    assumeTrue(Files.exists(Path.of("/dev/fuse")), "skipped: /dev/fuse is missing here");
+    String probe = "test -c /dev/fuse && : <>/dev/fuse && command -v fusermount3";
+    assumeTrue(
+        new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0,
+        "needs fusermount3, and read and write access to /dev/fuse");
     MountPoint point = new MountPoint(folder);
     FuseServer server =
         new FuseServer(point.mount("test", Set.of()), Duration.ofHours(1), this::handle, _ -> {});

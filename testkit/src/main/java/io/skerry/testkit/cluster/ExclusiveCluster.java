@@ -4,17 +4,19 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/// For classes whose tests kill, stop or pause servers: they get a cluster as a parameter, one
-/// class after the other the same. Each finds all servers at work and an empty `/demo`. Who wants
-/// other settings, or leaves what starting servers again does not put right, starts one of his own.
+/// Gives an end-to-end test class a multi-process cluster whose servers it may kill, stop or pause.
+/// Such classes use one cluster in turn; each finds all servers running and `/demo` empty. Prefer
+/// [PrivateCluster] if the test needs no signal.
+@Tag("e2e")
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(ClusterLender.class)
-@ResourceLock("io.skerry.testkit.cluster.LentCluster")
-public @interface LentCluster {
+@ExtendWith(ExclusiveClusterResolver.class)
+@ResourceLock("io.skerry.testkit.cluster.ExclusiveCluster")
+public @interface ExclusiveCluster {
   /// s1 to s4. They and the metadata servers stand at sites a, b and c in turn.
   int STORAGE_NODES = 4;
 }

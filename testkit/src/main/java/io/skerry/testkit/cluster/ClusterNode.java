@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// One server of a test cluster as a JVM of its own, with its folder.
-public final class ServerProcess {
+/// One server of a test cluster. It runs in the test JVM unless [ClusterSpec#withProcesses] selects
+/// it; only a separate process has a pid, an environment and a log file, and can be paused.
+public final class ClusterNode {
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(20);
   private static final Duration REFUSAL_DEADLINE = Duration.ofMinutes(1);
 
@@ -22,17 +23,20 @@ public final class ServerProcess {
   private final Path directory;
   private final Path config;
   private final String heap;
+  private final boolean separate;
+  private volatile Optional<InProcessServer> inProcess = Optional.empty();
   private Map<String, String> environment = Map.of();
   private boolean recording;
   private Optional<Process> process = Optional.empty();
 
   /// @param config the configuration file, relative to the folder
-  ServerProcess(String name, String mainClass, Path directory, String config, String heap) {
+  ClusterNode(String name, String mainClass, Path directory, String config, ClusterSpec spec) {
     this.name = name;
     this.mainClass = mainClass;
     this.directory = directory;
     this.config = directory.resolve(config);
-    this.heap = heap;
+    this.heap = spec.heap();
+    this.separate = name.matches(spec.processes());
   }
 
   public String name() {
@@ -50,6 +54,7 @@ public final class ServerProcess {
 
   /// What its next start finds in its environment besides what this JVM has.
   public void environment(Map<String, String> variables) {
+    requireSeparate();
     environment = Map.copyOf(variables);
   }
 
@@ -59,11 +64,17 @@ public final class ServerProcess {
   }
 
   public Path log() {
+    requireSeparate();
+    return logFile();
+  }
+
+  private Path logFile() {
     return directory.resolve("log").resolve("server.log");
   }
 
   public boolean alive() {
-    return process.isPresent() && process.get().isAlive();
+    return process.filter(Process::isAlive).isPresent()
+        || inProcess.filter(InProcessServer::alive).isPresent();
   }
 
   /// Lets its next end, if it is an orderly one, write a start-up cache.
@@ -80,7 +91,13 @@ public final class ServerProcess {
     if (alive()) {
       throw new IllegalStateException(name + " is running");
     }
-    process = Optional.of(launch(log(), List.of("--config", config.toString())));
+    if (separate) {
+      process = Optional.of(launch(logFile(), List.of("--config", config.toString())));
+    } else {
+      InProcessServer server = new InProcessServer(config);
+      server.start(mainClass);
+      inProcess = Optional.of(server);
+    }
   }
 
   /// How a process ended by itself.
@@ -92,7 +109,7 @@ public final class ServerProcess {
     }
   }
 
-  /// Starts the server where it is expected to refuse, and waits for its end.
+  /// Starts the server as a separate process that is expected to refuse, and waits for its exit.
   ///
   /// @throws IllegalStateException if it still runs after a minute
   public Ended startRefused() {
@@ -104,7 +121,7 @@ public final class ServerProcess {
       Files.createDirectories(error.getParent());
       Process refused =
           builder(List.of("--config", config.toString()))
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
               .redirectError(error.toFile())
               .start();
       if (!refused.waitFor(REFUSAL_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
@@ -120,8 +137,11 @@ public final class ServerProcess {
     }
   }
 
-  /// SIGKILL: nothing is flushed, nothing is said.
   void kill() {
+    if (!separate) {
+      inProcess.orElseThrow().stop(/* graceful= */ false);
+      return;
+    }
     Process running = running();
     running.destroyForcibly();
     awaitExit(running, STOP_DEADLINE);
@@ -134,6 +154,10 @@ public final class ServerProcess {
 
   void stop(Duration deadline) {
     if (!alive()) {
+      return;
+    }
+    if (!separate) {
+      inProcess.orElseThrow().stop(/* graceful= */ true);
       return;
     }
     Process running = running();
@@ -153,15 +177,25 @@ public final class ServerProcess {
 
   /// The end of the log, for the message of a failed test.
   public String logTail() {
+    if (!separate) {
+      return "(runs in the test JVM; see the test output)";
+    }
     try {
-      List<String> lines = Files.exists(log()) ? Files.readAllLines(log()) : List.of();
+      List<String> lines = Files.exists(logFile()) ? Files.readAllLines(logFile()) : List.of();
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
     } catch (IOException e) {
       return "log cannot be read: " + e;
     }
   }
 
+  private void requireSeparate() {
+    if (!separate) {
+      throw new IllegalStateException(name + " runs in the test JVM; use withProcesses");
+    }
+  }
+
   private Process running() {
+    requireSeparate();
     return process.orElseThrow(() -> new IllegalStateException(name + " was never started"));
   }
 

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Keeps the cluster of [LentCluster] and tidies it between two classes.
-final class ClusterLender implements ParameterResolver {
+/// Keeps the cluster of [ExclusiveCluster] and tidies it between two classes.
+final class ExclusiveClusterResolver implements ParameterResolver {
   /// A new leader takes every file as open for so long; what is deleted meanwhile still counts.
   private static final int HOLD_MILLIS = 5_000;
 
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private static final ExtensionContext.Namespace OURS =
-      ExtensionContext.Namespace.create(ClusterLender.class);
+      ExtensionContext.Namespace.create(ExclusiveClusterResolver.class);
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -29,20 +29,23 @@ final class ClusterLender implements ParameterResolver {
     return context
         .getRoot()
         .getStore(OURS)
-        .computeIfAbsent(Lent.class, key -> new Lent(TemporaryCluster.start(spec())), Lent.class)
+        .computeIfAbsent(
+            Reused.class,
+            key -> new Reused(TemporaryCluster.start(spec().withProcesses())),
+            Reused.class)
         .to(context.getRequiredTestClass());
   }
 
-  private static ClusterSpec spec() {
+  static ClusterSpec spec() {
     return ClusterSpec.standard()
-        .withStorage(LentCluster.STORAGE_NODES)
+        .withStorage(ExclusiveCluster.STORAGE_NODES)
         .withSites(3)
         .withSetting("holdMillis", HOLD_MILLIS);
   }
 
   /// One that the last class has started again may still be on its way: with the next kill there
   /// would be no majority.
-  private static void awaitAllUp(LocalCluster cluster) {
+  static void awaitAllUp(LocalCluster cluster) {
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
       await()
@@ -59,11 +62,11 @@ final class ClusterLender implements ParameterResolver {
     }
   }
 
-  private static final class Lent implements AutoCloseable {
+  private static final class Reused implements AutoCloseable {
     private final TemporaryCluster running;
     private Optional<Class<?>> borrower = Optional.empty();
 
-    Lent(TemporaryCluster running) {
+    Reused(TemporaryCluster running) {
       this.running = running;
     }
 

@@ -1,0 +1,151 @@
+package io.skerry.standalone;
+
+import io.skerry.cli.config.Reason;
+import io.skerry.cli.dev.LocalCluster;
+import io.skerry.cli.dev.LocalNode;
+import io.skerry.cli.dev.StandaloneDirectory;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Shell;
+import io.skerry.proto.servers.HeapBudget;
+import io.skerry.proto.servers.Shortage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// The entry point of `skerry server standalone`. Logs go to standard output and messages for the
+/// user to standard error. Exit codes: 0 after SIGTERM or SIGINT, 1 on failure, 2 on wrong usage.
+@Command(
+    name = "skerry server standalone",
+    header = "Run a metadata server, a storage node and a worker in one process.",
+    description = {
+      "The first start initializes DIR and creates the namespace /data with one replica. Host, port"
+          + " and site are fixed at the first start. Other machines can join if --host is given.",
+      "Heap: SKERRY_SERVER_HEAP (default 1536m). More options for Java: SKERRY_SERVER_OPTS."
+    },
+    usageHelpWidth = 100,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry server standalone --dir ~/skerry-data",
+      "  skerry server standalone --dir /var/lib/skerry --host files.example.org"
+    })
+public final class Main {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory for data, keys and configuration (default: $SKERRY_DIR).")
+  private Optional<String> directory = Optional.empty();
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description =
+          "Name or IP address that clients and other servers connect to; the server then"
+              + " listens on all interfaces (default: 127.0.0.1, this machine only).")
+  private Optional<String> host = Optional.empty();
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description =
+          "Serve on PORT, PORT+1 and PORT+10, with monitoring on loopback ports PORT+2,"
+              + " PORT+12 and PORT+22 (default: 9400; 0 selects free ports).")
+  private Optional<Integer> port = Optional.empty();
+
+  @Option(names = "--site", paramLabel = "SITE", description = "Site of this machine (default: a).")
+  private Optional<String> site = Optional.empty();
+
+  @Option(names = "--demo", description = "Create users alice and bob, and /demo instead of /data.")
+  private boolean demo;
+
+  @Option(names = "--help", usageHelp = true, description = "Show this help.")
+  private boolean help;
+
+  private final Shell shell = Shell.ofProcess();
+  private volatile Optional<StandaloneServer> server = Optional.empty();
+
+  private Main() {}
+
+  /// Runs the server until it receives a signal or fails.
+  public static void main(String[] arguments) throws InterruptedException {
+    Main main = new Main();
+    try {
+      CommandLine parser = new CommandLine(main).setExpandAtFiles(false);
+      parser.parseArgs(arguments);
+      if (main.help) {
+        main.shell.terminal().step(parser.getUsageMessage().stripTrailing());
+        return;
+      }
+      main.start();
+      Thread.currentThread().join();
+    } catch (CommandLine.ParameterException e) {
+      main.exit(ExitCode.USAGE, e.getMessage() + " (see: skerry server standalone --help)");
+    } catch (IOException | RuntimeException e) {
+      main.exit(e instanceof Failure known ? known.exitCode() : ExitCode.FAILED, Reason.line(e));
+    }
+  }
+
+  private void start() throws IOException {
+    if (directory.or(() -> shell.variable("SKERRY_DIR")).orElse("").isEmpty()) {
+      throw Failure.usage("specify the server's directory with --dir DIR");
+    }
+    System.setProperty(HeapBudget.SHARES, "3");
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
+    Shortage.endWithoutThreads(
+        (thread, failure) ->
+            LoggerFactory.getLogger(Main.class).error("thread {} died", thread.getName(), failure));
+    LocalCluster cluster = LocalCluster.of(shell, directory);
+    StandaloneServer opened =
+        new StandaloneServer(
+            cluster,
+            new StandaloneDirectory.Options(host, port, site, demo),
+            reason -> exit(ExitCode.FAILED, reason));
+    server = Optional.of(opened);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.DONE, ""), "shutdown"));
+    opened.start();
+    LocalNode node = opened.metadataNode();
+    String where = " at " + node.address() + (node.loopback() ? ", for this machine only" : "");
+    shell
+        .terminal()
+        .note(
+            """
+            Skerry is ready%s.
+            Back up %s: no file can be decrypted without it.
+            To use it from another terminal:
+               export SKERRY_DIR='%s'
+               %s ls -l /\
+            """
+                .formatted(
+                    cluster.layout().removed(node.name()) ? "" : where,
+                    cluster.layout().masterKey(),
+                    cluster.layout().folder(),
+                    shell.command()));
+  }
+
+  /// The first caller determines the exit code. A disk that hangs does not prevent the exit.
+  private synchronized void exit(int code, String reason) {
+    boolean stopped = false;
+    try {
+      stopped =
+          Thread.ofPlatform()
+              .name("stop")
+              .start(() -> server.ifPresent(StandaloneServer::close))
+              .join(STOP_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      if (!reason.isEmpty() || !stopped) {
+        shell.terminal().error(reason.isEmpty() ? "shutdown timed out" : reason);
+      }
+      Runtime.getRuntime().halt(stopped ? code : ExitCode.FAILED);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.skerry.standalone;
+
+import io.skerry.cli.dev.LocalCluster;
+import io.skerry.cli.dev.LocalLayout;
+import io.skerry.cli.dev.LocalNode;
+import io.skerry.cli.dev.StandaloneDirectory;
+import io.skerry.cli.setup.ServerRole;
+import io.skerry.cli.shell.Failure;
+import io.skerry.metadata.raft.NodeTuning;
+import io.skerry.metadata.server.ConfigFile;
+import io.skerry.metadata.server.MetadataServer;
+import io.skerry.metadata.server.Refusal;
+import io.skerry.storage.server.StorageConfig;
+import io.skerry.storage.server.StorageServer;
+import io.skerry.storage.store.StartRefusedException;
+import io.skerry.worker.WorkerConfig;
+import io.skerry.worker.WorkerServer;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A metadata server, a storage node and a worker in one JVM. They are the same servers as in a
+/// cluster and communicate over mutual TLS. A node that was removed from the cluster is skipped.
+public final class StandaloneServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneServer.class);
+
+  private final StandaloneDirectory directory;
+  private final LocalLayout layout;
+  private final Consumer<String> onFailure;
+
+  /// Newest first, which is the order in which they stop.
+  private final Deque<AutoCloseable> running = new ConcurrentLinkedDeque<>();
+
+  /// Locks the cluster's directory and initializes it if it is new.
+  ///
+  /// @param onFailure called on a new thread with the reason if a node cannot continue; should
+  ///   close this server
+  /// @throws Failure if the directory cannot be used with these options
+  public StandaloneServer(
+      LocalCluster cluster, StandaloneDirectory.Options options, Consumer<String> onFailure)
+      throws IOException {
+    NodeTuning.prepareProcess();
+    this.directory =
+        StandaloneDirectory.open(cluster, options, io.skerry.metadata.server.Main::makeCluster);
+    this.layout = directory.layout();
+    this.onFailure = onFailure;
+    running.push(directory);
+  }
+
+  /// Starts all nodes and returns when the cluster has admitted them.
+  ///
+  /// @throws Failure if a node refuses to start; the caller must still close this server
+  public void start() throws IOException {
+    startNode(metadataNode());
+    directory.startNodes(this::startNode);
+    if (running.size() == 1) {
+      throw Failure.of("all nodes in " + layout.folder() + " were removed from the cluster");
+    }
+  }
+
+  public LocalNode metadataNode() {
+    return directory.node(ServerRole.METADATA);
+  }
+
+  private void startNode(LocalNode node) throws IOException {
+    if (layout.removed(node.name())) {
+      LOG.info("{} was removed from the cluster and is not started", node.name());
+      return;
+    }
+    try {
+      switch (node.role()) {
+        case METADATA -> startMetadata(node);
+        case STORAGE -> startStorage(node);
+        case WORKER -> {
+          WorkerServer worker =
+              WorkerServer.start(WorkerConfig.read(layout.config(node)), Clock.systemUTC());
+          running.push(worker);
+          worker.awaitReady();
+        }
+      }
+    } catch (Refusal | StartRefusedException | io.skerry.worker.StartRefusedException e) {
+      if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
+        throw Failure.of(node.name() + ": " + e.getMessage());
+      }
+      layout.markRemoved(node.name());
+      stopRemoved(node, running.getFirst());
+    }
+  }
+
+  private void startMetadata(LocalNode node) throws Refusal {
+    CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    MetadataServer server =
+        MetadataServer.start(
+            ConfigFile.read(layout.config(node)), InstantSource.system(), failure::complete);
+    running.push(server);
+    Thread.ofPlatform()
+        .daemon()
+        .name("metadata-monitor")
+        .start(
+            () -> {
+              Throwable cause = failure.join();
+              if (layout.removed(node.name())) {
+                stopRemoved(node, server);
+              } else {
+                LOG.error("the metadata server has failed", cause);
+                onFailure.accept(node.name() + ": " + cause.getMessage());
+              }
+            });
+  }
+
+  private void startStorage(LocalNode node) throws StartRefusedException {
+    StorageServer server = StorageServer.start(StorageConfig.read(layout.config(node)));
+    running.push(server);
+    server.awaitReady();
+    Thread.ofPlatform()
+        .daemon()
+        .name("storage-monitor")
+        .start(() -> onFailure.accept(node.name() + ": " + server.awaitFailure()));
+  }
+
+  private void stopRemoved(LocalNode node, AutoCloseable server) {
+    LOG.info("{} was removed from the cluster; the other nodes keep running", node.name());
+    if (running.remove(server)) {
+      stop(server);
+    }
+  }
+
+  /// Stops all nodes and unlocks the directory. May be called from any thread.
+  @Override
+  public void close() {
+    for (AutoCloseable next = running.poll(); next != null; next = running.poll()) {
+      stop(next);
+    }
+  }
+
+  private static void stop(AutoCloseable part) {
+    try {
+      part.close();
+    } catch (Exception e) {
+      LOG.warn("shutdown failed", e);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.skerry.testkit.cluster;
+
+import io.skerry.metadata.raft.NodeTuning;
+import io.skerry.metadata.server.ConfigFile;
+import io.skerry.metadata.server.MetadataServer;
+import io.skerry.metadata.server.Refusal;
+import io.skerry.storage.server.StorageConfig;
+import io.skerry.storage.server.StorageServer;
+import io.skerry.storage.store.StartRefusedException;
+import io.skerry.worker.WorkerConfig;
+import io.skerry.worker.WorkerServer;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.InstantSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One run of a production server inside the test JVM. It logs to the test's output.
+final class InProcessServer {
+  private static final Logger LOG = LoggerFactory.getLogger(InProcessServer.class);
+
+  private final Path config;
+  private Runnable stop = () -> {};
+  private Runnable abort = () -> {};
+  private volatile boolean alive = true;
+
+  private interface Admission {
+    void await() throws Exception;
+  }
+
+  InProcessServer(Path config) {
+    this.config = config;
+  }
+
+  /// Opens the server's ports and data. Does not wait until the cluster has admitted it.
+  synchronized void start(String mainClass) {
+    try {
+      if (mainClass.equals(Foundation.METADATA_MAIN)) {
+        NodeTuning.prepareProcess();
+        var server =
+            MetadataServer.start(ConfigFile.read(config), InstantSource.system(), this::fail);
+        stop = server::close;
+        abort = server::abort;
+      } else if (mainClass.equals(Foundation.STORAGE_MAIN)) {
+        var server = StorageServer.start(StorageConfig.read(config));
+        stop = server::close;
+        abort = server::abort;
+        inBackground(server::awaitReady);
+      } else {
+        var server = WorkerServer.start(WorkerConfig.read(config), Clock.systemUTC());
+        stop = server::close;
+        abort = server::close;
+        inBackground(server::awaitReady);
+      }
+    } catch (Refusal | StartRefusedException | io.skerry.worker.StartRefusedException e) {
+      throw new IllegalStateException(config + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void inBackground(Admission admission) {
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try {
+                admission.await();
+              } catch (Exception e) {
+                fail(e);
+              }
+            });
+  }
+
+  /// Stops on another thread, because the caller may be one of the server's own.
+  private void fail(Throwable cause) {
+    LOG.error("{} has failed", config, cause);
+    Thread.ofPlatform().daemon().start(() -> stop(/* graceful= */ true));
+  }
+
+  boolean alive() {
+    return alive;
+  }
+
+  synchronized void stop(boolean graceful) {
+    if (alive) {
+      (graceful ? stop : abort).run();
+      alive = false;
+    }
+  }
+}

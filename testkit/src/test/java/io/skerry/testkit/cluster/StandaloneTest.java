@@ -1,0 +1,196 @@
+package io.skerry.testkit.cluster;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.cli.dev.LocalLayout;
+import io.skerry.cli.dev.StandaloneDirectory.Options;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Shell;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.HealthReport;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.LocalFile;
+import io.skerry.standalone.StandaloneServer;
+import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.promise.Contents;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The standalone server, administered through the command line.
+@Order(1)
+class StandaloneTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int FILES = 24;
+  private static final Options STORED =
+      new Options(Optional.empty(), Optional.empty(), Optional.empty(), false);
+
+  @TempDir Path home;
+
+  private final FreePorts ports = new FreePorts(12);
+  private final List<InProcessServer> joined = new ArrayList<>();
+  private final List<String> failures = new CopyOnWriteArrayList<>();
+
+  @AfterEach
+  void stop() {
+    joined.forEach(server -> server.stop(false));
+    ports.close();
+    assertEquals(List.of(), failures);
+  }
+
+  @Test
+  void growsIntoAClusterThatSurvivesTheLossOfTheFirstMachine() throws Exception {
+    byte[] half = Contents.of(99, 300_000);
+    try (StandaloneServer server = open(onPort(0))) {
+      server.start();
+      String health = cli().succeed("health");
+      assertTrue(health.contains("status: ok") && health.contains("data has one replica"), health);
+      try (Skerry admin = connect()) {
+        for (int i = 0; i < FILES; i++) {
+          Contents.write(admin.files(), "/data/" + i, content(i));
+        }
+        try (FileWriter writer = admin.files().create("/data/open", CreateOptions.defaults())) {
+          writer.write(half);
+          grow(admin);
+          writer.write(half);
+        }
+        await()
+            .atMost(TIMEOUT)
+            .ignoreExceptions()
+            .untilAsserted(
+                () -> {
+                  HealthReport report = admin.cluster().health();
+                  assertEquals(List.of(), report.problems());
+                  assertEquals(List.of(), report.warnings());
+                  assertEquals(0, report.debts());
+                });
+      }
+      cli().succeed("ls", "/data"); // discovers the new metadata servers
+    }
+    try (Skerry admin = connect()) {
+      for (int i = 0; i < FILES; i++) {
+        assertArrayEquals(content(i), Contents.read(admin.files(), "/data/" + i));
+      }
+      assertArrayEquals(
+          ByteBuffer.allocate(2 * half.length).put(half).put(half).array(),
+          Contents.read(admin.files(), "/data/open"));
+      Contents.write(admin.files(), "/data/later", half);
+    }
+  }
+
+  private void grow(Skerry admin) throws IOException {
+    assertTrue(
+        cli().run(List.of("namespace", "replicas", "data", "3")).err().contains("add nodes"));
+    for (String name : List.of("s2", "s3", "m2", "m3")) {
+      join(name);
+    }
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(
+            () ->
+                admin.cluster().describe().groups().stream()
+                    .allMatch(it -> it.members().size() == 3));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> cli().succeed("namespace", "replicas", "data", "3"));
+    Contents.write(admin.files(), "/data/during", content(FILES));
+  }
+
+  @Test
+  void resumesAnInterruptedFirstStartAndKeepsItsDataAndAddress() throws Exception {
+    open(onPort(0)).close();
+    try (StandaloneServer server = open(STORED)) {
+      server.start();
+      assertTrue(cli().succeed("namespace", "create", "more").contains("one replica"));
+      try (Skerry admin = connect()) {
+        Contents.write(admin.files(), "/more/file", content(FILES));
+      }
+    }
+    assertRefused(
+        "--host 127.0.0.1",
+        new Options(Optional.of("127.0.0.2"), Optional.empty(), Optional.empty(), false));
+    Path description = Files.move(folder().resolve("cluster.yaml"), home.resolve("saved"));
+    assertRefused("not empty", STORED);
+    Files.move(description, folder().resolve("cluster.yaml"));
+    try (StandaloneServer server = open(STORED);
+        Skerry admin = connect()) {
+      server.start();
+      assertArrayEquals(content(FILES), Contents.read(admin.files(), "/more/file"));
+    }
+  }
+
+  @Test
+  void aBusyPortIsRefusedBeforeItIsStored() throws IOException {
+    try (ServerSocket busy = new ServerSocket(ports.next(), 1, InetAddress.getLoopbackAddress())) {
+      assertRefused("--port", onPort(busy.getLocalPort()));
+    }
+    assertFalse(Files.exists(folder().resolve("cluster.yaml")));
+  }
+
+  private void assertRefused(String reason, Options options) {
+    String line = assertThrows(Failure.class, () -> open(options)).line();
+    assertTrue(line.contains(reason), line);
+  }
+
+  private void join(String name) {
+    boolean metadata = name.startsWith("m");
+    String role = metadata ? "metadata" : "storage";
+    cli()
+        .succeed(
+            "join",
+            cli().succeed("token", "create", role, name, "--site", "a"),
+            "--dir=" + name,
+            "--port=" + ports.next(),
+            "--join-port=" + ports.next(),
+            "--status-port=" + ports.next(),
+            "--master-key=" + folder().resolve("keys/master.key"));
+    InProcessServer server = new InProcessServer(home.resolve(name + "/conf/" + role + ".yaml"));
+    server.start(metadata ? Foundation.METADATA_MAIN : Foundation.STORAGE_MAIN);
+    joined.add(server);
+  }
+
+  /// From files that are stored with the metadata to files of many blocks.
+  private static byte[] content(int number) {
+    return Contents.of(number, 1 + number * number * 1_000);
+  }
+
+  private Path folder() {
+    return home.resolve(".skerry");
+  }
+
+  private CliRun cli() {
+    return new CliRun(home);
+  }
+
+  private Skerry connect() {
+    return Skerry.connect(new LocalFile(folder()).profile().clientConfig(Optional.empty()));
+  }
+
+  private static Options onPort(int port) {
+    return new Options(Optional.empty(), Optional.of(port), Optional.empty(), false);
+  }
+
+  private StandaloneServer open(Options options) throws IOException {
+    var cluster = new io.skerry.cli.dev.LocalCluster(Shell.ofProcess(), new LocalLayout(folder()));
+    return new StandaloneServer(cluster, options, failures::add);
+  }
+}

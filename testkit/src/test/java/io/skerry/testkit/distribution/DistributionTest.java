@@ -1,0 +1,75 @@
+package io.skerry.testkit.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.testkit.cluster.Commands;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The assembled distribution, used as its documentation describes.
+@Tag("e2e")
+@Order(1)
+class DistributionTest {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void theReadmeTourWorksAfterQuickstart() throws Exception {
+    List<String> tour =
+        Files.readAllLines(Transcript.REPOSITORY.resolve("README.md")).stream()
+            .dropWhile(line -> !line.equals("## Tour"))
+            .dropWhile(line -> !line.startsWith("```"))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("```"))
+            .toList();
+    assertTrue(tour.size() > 10, "the tour is missing from README.md");
+    Commands.run(
+        "cp", "-r", Transcript.REPOSITORY.resolve("docs").toString(), directory.toString());
+    Files.createSymbolicLink(directory.resolve("docs/dangling"), Path.of("../nowhere"));
+    List<String> commands =
+        new ArrayList<>(List.of("./skerry quickstart # prints \"./skerry health\""));
+    commands.addAll(tour.subList(0, tour.size() - 1));
+    commands.addAll(
+        """
+        ./skerry dev kill s3 --no-wait
+        ./skerry dev kill s3 # fails with "not running"
+        ./skerry dev kill all # prints "killed s4"
+        ./skerry server standalone # fails with "multi-process"
+        """
+            .lines()
+            .toList());
+    commands.add(tour.getLast());
+    Transcript.run(directory, commands);
+  }
+
+  @Test
+  void aStandaloneServerSurvivesSigkillAndIsControlledByDev() throws Exception {
+    Transcript.run(
+        directory,
+        """
+        ./skerry server standalone --port 0 --demo 2>first &
+        until grep -s ready first || ! kill -0 $!; do sleep 0.2; done # prints "ready"
+        ./skerry server standalone # fails with "in use"
+        head -c 3000000 /dev/urandom >file && ./skerry put file /demo/file
+        ./skerry dev kill all # prints "killed m1 s1 w1"
+        ./skerry ls /demo # fails with "not running"
+        ./skerry server standalone --dir .skerry 2>messages &
+        until grep -s ready messages || ! kill -0 $!; do sleep 0.2; done # prints "ready"
+        ./skerry cat /demo/file | cmp - file
+        ./skerry quickstart >again && grep 'all equal' again && grep existing again
+        cat again # prints "Permission denied"
+        ./skerry dev status # prints "(standalone)"
+        ./skerry dev stop && wait $! # prints "stopped 1 server"
+        ./skerry dev wipe && test ! -e .skerry/nodes
+        """
+            .lines()
+            .toList());
+  }
+}

@@ -1,0 +1,64 @@
+package io.skerry.testkit.distribution;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Runs shell commands against the assembled distribution, one per line, in a single shell. Every
+/// command must succeed unless its comment says `fails with "TEXT"`. The output must contain the
+/// TEXT of that comment or of `prints "TEXT"`.
+final class Transcript {
+  static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
+
+  private static final Pattern EXPECTED = Pattern.compile("# .*(prints|fails with) \"([^\"]+)\"");
+  private static final int TIMEOUT_MINUTES = 10;
+
+  private Transcript() {}
+
+  /// Runs the commands in a directory where `./skerry` works, and wipes the local cluster at the
+  /// end.
+  static void run(Path directory, List<String> commands) throws Exception {
+    Files.createSymbolicLink(directory.resolve("skerry"), REPOSITORY.resolve("skerry"));
+    StringBuilder script = new StringBuilder("trap 'kill $(jobs -p); ./skerry dev wipe' EXIT\n");
+    for (int i = 0; i < commands.size(); i++) {
+      String command = commands.get(i);
+      String negation = command.contains("fails with \"") ? "! " : "";
+      script.append(
+          "%s{ %s\n} >%d.out 2>&1 || exit; echo $SECONDS >%3$d.ok\n"
+              .formatted(negation, command, i));
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-c", script.toString())
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("shell.out").toFile());
+    builder.environment().put("SKERRY_NO_BUILD", "1");
+    builder.environment().put("SKERRY_DIR", directory.resolve(".skerry").toString());
+    builder.environment().put("SKERRY_CONFIG", directory.resolve("config.yaml").toString());
+    builder.environment().put("TMPDIR", directory.toString());
+    Process shell = builder.start();
+    if (!shell.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+      shell.descendants().forEach(ProcessHandle::destroy);
+      shell.destroy();
+      shell.waitFor(1, TimeUnit.MINUTES);
+    }
+    for (int i = 0; i < commands.size(); i++) {
+      check(commands.get(i), directory.resolve(i + ".out"), directory.resolve(i + ".ok"));
+    }
+  }
+
+  private static void check(String command, Path outputFile, Path okFile) throws IOException {
+    String output = Files.readString(outputFile);
+    String report = "$ " + command + '\n' + output;
+    assertTrue(Files.exists(okFile), report);
+    System.out.println("[" + Files.readString(okFile).strip() + " s] " + report);
+    Matcher expected = EXPECTED.matcher(command);
+    assertTrue(!expected.find() || output.contains(expected.group(2)), report);
+  }
+}
