@@ -112,9 +112,10 @@ class P10TrashTest {
               () -> Contents.write(files, "/brim/b", Contents.of(2, 2 * LENGTH)));
       assertEquals(ErrorCode.QUOTA_EXCEEDED, refused.errorCode(), refused::getMessage);
       await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
-      Contents.overwrite(files, "/brim/b", Contents.of(2, 2 * LENGTH));
+      // Use a new file: reopening /brim/b would keep its open-file lease for a full minute.
+      Contents.write(files, "/brim/c", Contents.of(2, 2 * LENGTH));
 
-      files.delete("/brim/b");
+      files.delete("/brim/c");
       assertTrue(files.trash().list("/brim").iterator().hasNext());
       admin.cluster().setTrash("brim", Duration.ofSeconds(1));
       await().atMost(PATIENCE).until(() -> !files.trash().list("/brim").iterator().hasNext());
