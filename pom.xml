@@ -20,7 +20,9 @@
   </licenses>
 
   <modules>
-    <module>proto</module>
+    <module>proto/api</module>
+    <module>proto/transport</module>
+    <module>proto/daemon</module>
     <module>metadata-server</module>
     <module>storage-node</module>
     <module>client</module>
@@ -89,8 +91,6 @@
     <version.guava>33.6.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
     <version.jackson>2.22.4</version.jackson>
-    <version.jmh>1.37</version.jmh>
-    <version.jqwik>1.10.1</version.jqwik>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
@@ -151,6 +151,21 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-localcluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -343,11 +358,6 @@
         <artifactId>archunit</artifactId>
         <version>${version.archunit}</version>
       </dependency>
-      <dependency>
-        <groupId>net.jqwik</groupId>
-        <artifactId>jqwik</artifactId>
-        <version>${version.jqwik}</version>
-      </dependency>
       <!-- What the contract tests of Hadoop are written with. -->
       <dependency>
         <groupId>org.assertj</groupId>
@@ -378,16 +388,6 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${version.awaitility}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${version.jmh}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${version.jmh}</version>
       </dependency>
 
       <!-- Not ours: one version where libraries disagree. -->

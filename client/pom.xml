@@ -20,6 +20,7 @@
   <modules>
     <module>core</module>
     <module>fuse</module>
+    <module>localcluster</module>
     <module>cli</module>
     <module>worker</module>
     <module>standalone</module>

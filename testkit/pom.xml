@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-proto</artifactId>
+      <artifactId>skerry-localcluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>

@@ -1,9 +1,9 @@
 package io.skerry.client;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.net.HeapBudget;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.skerry.client;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

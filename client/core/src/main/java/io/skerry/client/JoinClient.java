@@ -1,8 +1,8 @@
 package io.skerry.client;
 
 import io.skerry.client.transport.JoinCall;
-import io.skerry.proto.security.JoinToken;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.JoinToken;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;

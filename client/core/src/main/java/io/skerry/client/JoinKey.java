@@ -1,7 +1,7 @@
 package io.skerry.client;
 
-import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.Pem;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;

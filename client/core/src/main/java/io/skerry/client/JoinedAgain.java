@@ -1,8 +1,8 @@
 package io.skerry.client;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,6 @@
 package io.skerry.client;
 
-import io.skerry.proto.security.Behalf;
+import io.skerry.transport.security.Behalf;
 import java.util.List;
 
 /// Somebody on this machine for whom calls are made, by the numbers of his process.

@@ -1,9 +1,9 @@
 package io.skerry.client;
 
 import io.skerry.client.transport.TokenCertificate;
-import io.skerry.proto.security.AccessToken;
-import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.AccessToken;
+import io.skerry.transport.security.MutualTls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.TokenLogin;
-import io.skerry.proto.security.PeerIdentity;
+import io.skerry.transport.security.PeerIdentity;
 import java.lang.ref.Cleaner;
 import java.util.Map;
 import java.util.Optional;

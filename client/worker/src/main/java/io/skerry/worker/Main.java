@@ -1,6 +1,6 @@
 package io.skerry.worker;
 
-import io.skerry.proto.servers.Shortage;
+import io.skerry.daemon.runtime.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

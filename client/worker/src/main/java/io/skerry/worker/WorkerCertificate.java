@@ -1,10 +1,10 @@
 package io.skerry.worker;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
-import io.skerry.proto.security.SecretModes;
+import io.skerry.daemon.tls.SecretModes;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.authority;
 
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Revocations;
-import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Revocations;
+import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.authority;
 
-import io.skerry.proto.security.KeyStoreText;
-import io.skerry.proto.security.SecretModes;
+import io.skerry.daemon.tls.SecretModes;
+import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.authority;
 
-import io.skerry.proto.security.KeyStoreText;
+import io.skerry.transport.security.KeyStoreText;
 import java.security.GeneralSecurityException;
 
 /// A master key that stands in the key store itself. Other keys are wrapped by AES-KW, everything

@@ -1,8 +1,8 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.daemon.runtime.Shortage;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.store.StoreFailedException;
-import io.skerry.proto.servers.Shortage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

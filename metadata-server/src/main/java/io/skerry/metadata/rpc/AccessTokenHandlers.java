@@ -17,13 +17,13 @@ import io.skerry.proto.rpc.ListAccessTokensReply;
 import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.RevokeAccessTokenReply;
 import io.skerry.proto.rpc.RevokeAccessTokenRequest;
-import io.skerry.proto.security.Behalf;
-import io.skerry.proto.security.JoinToken;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.ShownToken;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.ShownToken;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -102,7 +102,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
             voters.joinAddresses(),
             Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
     return CreateAccessTokenReply.newBuilder()
-        .setToken(new io.skerry.proto.security.AccessToken(user.name(), place).text())
+        .setToken(new io.skerry.transport.security.AccessToken(user.name(), place).text())
         .setInfo(info(made, user))
         .build();
   }

@@ -12,7 +12,7 @@ import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
-import io.skerry.proto.security.UnreadableRequests;
+import io.skerry.transport.security.UnreadableRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

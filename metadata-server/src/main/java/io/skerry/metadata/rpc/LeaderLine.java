@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.membership.ServerReports;
 import io.skerry.metadata.membership.ServerReports.Answer.Elsewhere;
 import io.skerry.metadata.membership.ServerReports.Answer.Heard;
@@ -12,7 +13,6 @@ import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
-import io.skerry.proto.security.CertificateRenewal;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;

@@ -5,9 +5,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
 /// Shares out the memory that large requests and replies of users take (ADR 0086). The port must

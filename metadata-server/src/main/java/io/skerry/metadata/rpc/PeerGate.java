@@ -8,11 +8,11 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.raft.transport.FormatHeader;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.RoleGate;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.RoleGate;
 import java.util.Optional;
 
 /// Refuses Raft's messages of metadata servers that were removed or are too old, and tells callers

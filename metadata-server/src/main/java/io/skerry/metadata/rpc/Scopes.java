@@ -7,10 +7,10 @@ import io.skerry.metadata.command.ReleaseLocks;
 import io.skerry.metadata.command.RevokeAccessToken;
 import io.skerry.metadata.command.TakeLock;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.ShownToken;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.ShownToken;
 import java.util.Optional;
 
 /// Keeps a caller within what his access token permits of what its user may. Everybody who came

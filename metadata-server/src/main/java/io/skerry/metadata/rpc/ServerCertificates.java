@@ -1,15 +1,15 @@
 package io.skerry.metadata.rpc;
 
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.proto.security.CertificateRenewal;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package io.skerry.metadata.rpc;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.User;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Revocations;
-import io.skerry.proto.security.ShownToken;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Revocations;
+import io.skerry.transport.security.ShownToken;
 import java.util.Optional;
 
 /// Which certificates count no more, by the rows of group 0. None ever counts again, so rows of any

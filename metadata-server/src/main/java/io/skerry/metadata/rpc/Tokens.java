@@ -9,9 +9,9 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
-import io.skerry.proto.security.JoinToken;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.JoinToken;
 import java.time.Duration;
 import java.util.Base64;
 

@@ -6,7 +6,7 @@ import io.skerry.metadata.server.MetadataConfig.Feed;
 import io.skerry.metadata.server.MetadataConfig.Timing;
 import io.skerry.metadata.server.MetadataConfig.TlsFiles;
 import io.skerry.metadata.server.MetadataConfig.Voter;
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

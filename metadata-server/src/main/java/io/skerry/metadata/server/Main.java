@@ -2,8 +2,8 @@ package io.skerry.metadata.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.daemon.runtime.Shortage;
 import io.skerry.metadata.raft.NodeTuning;
-import io.skerry.proto.servers.Shortage;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

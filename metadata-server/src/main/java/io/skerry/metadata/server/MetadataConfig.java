@@ -3,7 +3,7 @@ package io.skerry.metadata.server;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.rpc.AuditLevel;
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.HashMap;

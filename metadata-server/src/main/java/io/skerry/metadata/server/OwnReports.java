@@ -1,12 +1,12 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.membership.RowScrub;
 import io.skerry.metadata.membership.ServerReports;
 import io.skerry.metadata.rpc.LeaderLine;
-import io.skerry.proto.security.CertificateRenewal;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

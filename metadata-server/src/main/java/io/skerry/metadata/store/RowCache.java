@@ -6,7 +6,7 @@ import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.proto.servers.HeapBudget;
+import io.skerry.transport.net.HeapBudget;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

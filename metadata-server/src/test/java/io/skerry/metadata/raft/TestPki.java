@@ -1,9 +1,9 @@
 package io.skerry.metadata.raft;
 
 import io.skerry.metadata.authority.CertificateAuthority;
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.time.Instant;

@@ -1,7 +1,6 @@
 package io.skerry.storage.codec;
 
 import com.google.protobuf.ByteString;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.Capability;
@@ -13,6 +12,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.chunk.SignedReceipt;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.skerry.storage.heartbeat;
 
-import io.skerry.proto.servers.KeptServers;
+import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.store.DataDirectory;

@@ -2,15 +2,15 @@ package io.skerry.storage.heartbeat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc.StorageMembershipServiceBlockingStub;
-import io.skerry.proto.security.ServerNames;
-import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.transport.security.ServerNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;

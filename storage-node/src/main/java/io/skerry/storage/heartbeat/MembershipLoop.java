@@ -1,12 +1,12 @@
 package io.skerry.storage.heartbeat;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.ProbeResult;
-import io.skerry.proto.security.CertificateRenewal;
-import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;

@@ -2,7 +2,6 @@ package io.skerry.storage.heartbeat;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.skerry.proto.servers.HeapBudget;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -13,6 +12,7 @@ import io.skerry.storage.chunk.Space;
 import io.skerry.storage.scrub.DamagedCopies;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
+import io.skerry.transport.net.HeapBudget;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;

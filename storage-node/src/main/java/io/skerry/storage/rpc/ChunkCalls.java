@@ -1,7 +1,6 @@
 package io.skerry.storage.rpc;
 
 import io.skerry.proto.rpc.CapabilityProof;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
@@ -16,6 +15,7 @@ import io.skerry.storage.scrub.Doubts;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
 import io.skerry.storage.traffic.TrafficCounters;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -5,8 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.PutRequest;
@@ -14,7 +12,9 @@ import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteFrame;
-import io.skerry.proto.security.PeerIdentity;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.concurrent.Semaphore;
 
 /// The chunk service, with marshallers that leave blocks where they lie.

@@ -2,15 +2,15 @@ package io.skerry.storage.rpc;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteFrame;
-import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
+import io.skerry.transport.security.ServerNames;
 
 /// The way to other storage nodes for what writers want passed on.
 ///

@@ -1,12 +1,9 @@
 package io.skerry.storage.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.skerry.proto.bulk.BlockRun;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkAssembly;
@@ -17,6 +14,9 @@ import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.chunk.SealedBlock;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

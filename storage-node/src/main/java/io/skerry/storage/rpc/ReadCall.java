@@ -1,11 +1,8 @@
 package io.skerry.storage.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SealedLayout;
@@ -17,6 +14,9 @@ import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,12 +2,12 @@ package io.skerry.storage.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.storage.traffic.StallWatch;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;

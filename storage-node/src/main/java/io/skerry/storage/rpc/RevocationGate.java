@@ -4,12 +4,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.MembershipView;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 
 /// Refuses whose certificate the cluster has revoked, as of the last heartbeat: capabilities that
 /// were given before live longer than a removed right may. Behind the role gate. A node that is no

@@ -2,9 +2,9 @@ package io.skerry.storage.rpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.skerry.proto.bulk.BlockRun;
-import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMethods;
 
 /// The other end of a write. Gets a receipt or a refusal, and nothing afterwards.
 interface Sender {

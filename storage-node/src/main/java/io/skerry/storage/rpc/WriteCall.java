@@ -1,15 +1,10 @@
 package io.skerry.storage.rpc;
 
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.bulk.BlockRun;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
-import io.skerry.proto.security.PeerCertificate;
-import io.skerry.proto.security.PeerIdentity;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkAssembly;
@@ -22,6 +17,11 @@ import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.net.Congestion;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.skerry.storage.server;
 
-import io.skerry.proto.servers.Shortage;
+import io.skerry.daemon.runtime.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.store.StartRefusedException;
 import java.io.FileDescriptor;

@@ -1,11 +1,11 @@
 package io.skerry.storage.server;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
-import io.skerry.proto.security.SecretModes;
+import io.skerry.daemon.tls.SecretModes;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.store.StartRefusedException;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

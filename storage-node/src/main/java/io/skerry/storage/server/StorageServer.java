@@ -1,10 +1,8 @@
 package io.skerry.storage.server;
 
-import io.skerry.proto.security.CertificateRenewal;
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.servers.HeapBudget;
-import io.skerry.proto.servers.KeptServers;
-import io.skerry.proto.servers.StatusPort;
+import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.runtime.StatusPort;
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
@@ -30,6 +28,8 @@ import io.skerry.storage.traffic.StreamLimit;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.transport.net.HeapBudget;
+import io.skerry.transport.security.MutualTls;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

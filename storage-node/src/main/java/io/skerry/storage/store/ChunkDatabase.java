@@ -1,6 +1,6 @@
 package io.skerry.storage.store;
 
-import io.skerry.proto.servers.Shortage;
+import io.skerry.daemon.runtime.Shortage;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import java.nio.charset.StandardCharsets;

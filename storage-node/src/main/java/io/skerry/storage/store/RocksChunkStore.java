@@ -1,6 +1,5 @@
 package io.skerry.storage.store;
 
-import io.skerry.proto.bulk.ArrayPool;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
@@ -11,6 +10,7 @@ import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.DiskStore;
 import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.chunk.SealedRun;
+import io.skerry.transport.marshal.ArrayPool;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.skerry.storage.transfer;
 
 import io.grpc.StatusRuntimeException;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -18,6 +16,8 @@ import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.scrub.DamagedCopies;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.TrafficCounters;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

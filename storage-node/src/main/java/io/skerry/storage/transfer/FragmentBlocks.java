@@ -1,12 +1,12 @@
 package io.skerry.storage.transfer;
 
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.FetchOrder;
 import io.skerry.storage.chunk.SealedBlock;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StallWatch;
+import io.skerry.transport.marshal.BulkMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;

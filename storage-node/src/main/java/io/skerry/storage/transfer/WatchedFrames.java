@@ -1,10 +1,10 @@
 package io.skerry.storage.transfer;
 
 import io.grpc.Context;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.Congestion;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.storage.traffic.StallWatch;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.net.Congestion;
 import java.util.Iterator;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;

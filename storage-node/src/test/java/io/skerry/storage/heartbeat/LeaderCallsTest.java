@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.proto.servers.KeptServers;
+import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.testing.TestAuthority;
 import io.skerry.storage.transfer.PeerChannels;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -26,6 +25,7 @@ import io.skerry.storage.testing.NodeProcess;
 import io.skerry.storage.testing.SealedChunk;
 import io.skerry.storage.testing.SyncTrace;
 import io.skerry.storage.testing.TestAuthority;
+import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

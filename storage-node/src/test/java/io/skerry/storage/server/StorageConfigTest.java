@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.servers.HostPort;
 import io.skerry.storage.store.StartRefusedException;
+import io.skerry.transport.net.HostPort;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

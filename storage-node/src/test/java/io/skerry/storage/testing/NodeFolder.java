@@ -1,7 +1,7 @@
 package io.skerry.storage.testing;
 
-import io.skerry.proto.security.MutualTls;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.MutualTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.skerry.storage.testing;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
-import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.ConnectivityState;
-import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.testing.TestAuthority;
+import io.skerry.transport.security.ServerNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
-import io.skerry.proto.security.Pem;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.promise.Contents;
+import io.skerry.transport.security.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.server.Certification;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

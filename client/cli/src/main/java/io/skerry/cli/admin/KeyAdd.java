@@ -4,7 +4,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.proto.security.KeyStoreText;
+import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;

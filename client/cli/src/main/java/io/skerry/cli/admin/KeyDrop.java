@@ -5,7 +5,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.MasterKeyStatus;
-import io.skerry.proto.security.KeyStoreText;
+import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Failure;
-import io.skerry.proto.security.KeyStoreText;
+import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

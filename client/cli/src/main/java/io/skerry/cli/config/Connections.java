@@ -10,7 +10,7 @@ import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;

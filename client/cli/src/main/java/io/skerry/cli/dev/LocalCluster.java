@@ -11,7 +11,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalFile;
-import io.skerry.proto.security.MutualTls;
+import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

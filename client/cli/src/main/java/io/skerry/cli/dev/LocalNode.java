@@ -3,7 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.config.Yaml;
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.util.Map;
 
 /// One server of a local cluster: who it is and which ports it keeps.

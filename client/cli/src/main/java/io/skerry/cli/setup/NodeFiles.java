@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
 import io.skerry.client.JoinedIdentity;
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

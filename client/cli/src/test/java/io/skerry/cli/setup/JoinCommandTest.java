@@ -2,7 +2,7 @@ package io.skerry.cli.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.proto.servers.HostPort;
+import io.skerry.transport.net.HostPort;
 import java.net.SocketException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

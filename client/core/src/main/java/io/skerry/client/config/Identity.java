@@ -1,8 +1,8 @@
 package io.skerry.client.config;
 
-import io.skerry.proto.security.MutualTls;
-import io.skerry.proto.security.PeerIdentity;
-import io.skerry.proto.security.Pem;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

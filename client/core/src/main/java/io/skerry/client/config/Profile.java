@@ -4,7 +4,7 @@ import io.skerry.client.ClientConfig;
 import io.skerry.client.ContentCache;
 import io.skerry.client.IdentityFiles;
 import io.skerry.client.LeaderHints;
-import io.skerry.proto.security.MutualTls;
+import io.skerry.transport.security.MutualTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

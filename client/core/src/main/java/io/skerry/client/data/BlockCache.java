@@ -2,9 +2,9 @@ package io.skerry.client.data;
 
 import io.skerry.client.ContentCache;
 import io.skerry.client.ContentCacheStatistics;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.BlockRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;

@@ -2,8 +2,8 @@ package io.skerry.client.data;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.skerry.client.data;
 
 import io.skerry.client.SkerryException;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.CodeChunkRequest;
 import io.skerry.proto.rpc.CodeTask;
@@ -10,6 +9,7 @@ import io.skerry.proto.types.CodedRow;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,6 +1,6 @@
 package io.skerry.client.data;
 
-import io.skerry.proto.bulk.ArrayPool;
+import io.skerry.transport.marshal.ArrayPool;
 import java.time.Duration;
 import java.util.Optional;
 

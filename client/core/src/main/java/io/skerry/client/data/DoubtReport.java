@@ -3,10 +3,10 @@ package io.skerry.client.data;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.bulk.BulkMessage;
-import io.skerry.proto.bulk.BulkMethods;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
 import java.util.concurrent.TimeUnit;
 
 /// Tells a storage node that what it sent of a chunk was damaged. It looks for itself and has a bad

@@ -1,8 +1,8 @@
 package io.skerry.client.data;
 
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.CodedRow;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.skerry.client.data;
 
-import io.skerry.proto.bulk.BlockRun;
+import io.skerry.transport.marshal.BlockRun;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

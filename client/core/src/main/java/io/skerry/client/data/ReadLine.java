@@ -3,10 +3,10 @@ package io.skerry.client.data;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.skerry.proto.bulk.BlockRun;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMessage;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

@@ -1,9 +1,9 @@
 package io.skerry.client.data;
 
 import io.grpc.ClientCall;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.transport.marshal.BulkMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

@@ -2,11 +2,11 @@ package io.skerry.client.data;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.skerry.proto.bulk.BulkMessage;
 import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.marshal.BulkMessage;
 import java.util.List;
 
 /// What comes back from a member that passes a chunk on: an answer for each that gets it.

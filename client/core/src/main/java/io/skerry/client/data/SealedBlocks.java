@@ -1,7 +1,7 @@
 package io.skerry.client.data;
 
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

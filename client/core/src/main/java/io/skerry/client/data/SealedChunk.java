@@ -1,8 +1,8 @@
 package io.skerry.client.data;
 
-import io.skerry.proto.bulk.ArrayPool;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.ArrayPool;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

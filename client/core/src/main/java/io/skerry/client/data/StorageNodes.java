@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.skerry.client.TransferStatistics;
 import io.skerry.client.TransferStatistics.NodeTransfer;
 import io.skerry.client.transport.Channels;
-import io.skerry.proto.bulk.Congestion;
+import io.skerry.transport.net.Congestion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

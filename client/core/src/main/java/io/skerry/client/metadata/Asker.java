@@ -2,7 +2,7 @@ package io.skerry.client.metadata;
 
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.security.Behalf;
+import io.skerry.transport.security.Behalf;
 import java.util.Optional;
 
 /// Whose rights a question is judged by. What was answered to one is never given to another (P5,

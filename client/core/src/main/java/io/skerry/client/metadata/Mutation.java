@@ -2,7 +2,7 @@ package io.skerry.client.metadata;
 
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.proto.security.Behalf;
+import io.skerry.transport.security.Behalf;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -2,7 +2,7 @@ package io.skerry.client.metadata;
 
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
-import io.skerry.proto.security.Behalf;
+import io.skerry.transport.security.Behalf;
 import java.util.Optional;
 
 /// One call on its way to the leader of a scope.

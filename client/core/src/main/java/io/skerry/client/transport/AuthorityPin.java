@@ -1,8 +1,8 @@
 package io.skerry.client.transport;
 
-import io.skerry.proto.security.JoinToken;
-import io.skerry.proto.security.ServerNames;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.ServerNames;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;

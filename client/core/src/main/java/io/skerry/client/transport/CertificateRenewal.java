@@ -1,7 +1,7 @@
 package io.skerry.client.transport;
 
 import io.grpc.Deadline;
-import io.skerry.proto.security.MutualTls;
+import io.skerry.transport.security.MutualTls;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.played.PlayedStorage.Mood;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.BlockRun;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

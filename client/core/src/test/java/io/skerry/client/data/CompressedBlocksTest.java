@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.bulk.ArrayPool;
-import io.skerry.proto.bulk.BlockRun;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.ArrayPool;
+import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -12,7 +12,7 @@ import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
-import io.skerry.proto.security.Behalf;
+import io.skerry.transport.security.Behalf;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.skerry.worker.heartbeat;
 
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.proto.security.CertificateRenewal;
-import io.skerry.proto.servers.KeptServers;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;

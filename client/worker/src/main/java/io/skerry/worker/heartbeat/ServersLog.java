@@ -1,6 +1,6 @@
 package io.skerry.worker.heartbeat;
 
-import io.skerry.proto.servers.KeptServers;
+import io.skerry.daemon.heartbeat.KeptServers;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;

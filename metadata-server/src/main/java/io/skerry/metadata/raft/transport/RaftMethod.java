@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
-import io.skerry.proto.security.RoleGate;
+import io.skerry.transport.security.RoleGate;
 import java.util.Optional;
 
 /// Every message that one server may send another for Raft, and what it answers. The method's name

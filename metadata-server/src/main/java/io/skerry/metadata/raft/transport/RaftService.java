@@ -24,7 +24,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.raft.lease.Candidature;
 import io.skerry.metadata.raft.lease.LeaseBook;
-import io.skerry.proto.security.RoleGate;
+import io.skerry.transport.security.RoleGate;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,0 @@
-/// A program that knows Hadoop and nothing of Skerry.
-@NullMarked
-package io.skerry.example;
-
-import org.jspecify.annotations.NullMarked;

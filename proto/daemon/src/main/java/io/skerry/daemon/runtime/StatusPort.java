@@ -1,0 +1,96 @@
+package io.skerry.daemon.runtime;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/// Plain HTTP for monitoring, meant for the loopback address: `GET /health` answers JSON, `GET
+/// /metrics` the text format of Prometheus.
+public final class StatusPort implements AutoCloseable {
+  private static final int CONNECTIONS_MAX = 32;
+  private static final String REQUEST_SECONDS = "5";
+  private static final String ANSWER_SECONDS = "30";
+
+  static {
+    // Java reads them once for the process, and has no bounds without them.
+    Properties all = System.getProperties();
+    all.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(CONNECTIONS_MAX));
+    all.putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
+    all.putIfAbsent("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
+  }
+
+  private final HttpServer http;
+
+  /// One for each connection that sends slowly.
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("status", true));
+
+  /// Writes fields as a JSON object.
+  public interface Json {
+    String of(Map<String, Object> fields) throws IOException;
+  }
+
+  /// Begins to answer.
+  ///
+  /// @param health answered with 503 if its field "status" is "failed"
+  public StatusPort(
+      HostPort listen, Supplier<Map<String, Object>> health, Json json, Supplier<String> metrics)
+      throws IOException {
+    http = HttpServer.create(listen.socketAddress(), CONNECTIONS_MAX);
+    page(
+        "/health",
+        exchange -> {
+          Map<String, Object> fields = health.get();
+          int code = "failed".equals(fields.get("status")) ? 503 : 200;
+          answer(exchange, code, "application/json", json.of(fields) + "\n");
+        });
+    page(
+        "/metrics",
+        exchange ->
+            answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+    http.setExecutor(threads);
+    http.start();
+  }
+
+  private void page(String path, HttpHandler get) {
+    http.createContext(
+        path,
+        exchange -> {
+          try (exchange) {
+            if (exchange.getRequestMethod().equals("GET")) {
+              get.handle(exchange);
+            } else {
+              answer(exchange, 405, "text/plain", "only GET is served here\n");
+            }
+          }
+        });
+  }
+
+  private static void answer(HttpExchange exchange, int code, String type, String text)
+      throws IOException {
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    exchange.getResponseHeaders().set("Content-Type", type);
+    exchange.getResponseHeaders().set("Connection", "close"); // idle ones would take all places
+    exchange.sendResponseHeaders(code, body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  public int port() {
+    return http.getAddress().getPort();
+  }
+
+  @Override
+  public void close() {
+    http.stop(0);
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,5 @@
+/// Process-level support for servers: the status port and fatal error handling.
+@NullMarked
+package io.skerry.daemon.runtime;
+
+import org.jspecify.annotations.NullMarked;

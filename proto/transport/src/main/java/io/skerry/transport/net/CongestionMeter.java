@@ -1,0 +1,80 @@
+package io.skerry.transport.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/// Tells a slow line from a slow peer, by the bytes of a connection before TLS opens them. A record
+/// (RFC 8446, 5.1) is written whole, so who waits in the midst of one waits for the line.
+final class CongestionMeter extends ChannelInboundHandlerAdapter {
+  /// Nothing is lost from 10 MB a second on: each of the 128 calls that a connection may have gets
+  /// a frame within 5 s then.
+  private static final long NANOS_PER_BYTE = 100;
+
+  /// Bytes come in bursts, which make up for so much of the pauses around them.
+  private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final int HEADER_BYTES = 5;
+  private static final int TYPE_MIN = 20;
+  private static final int TYPE_MAX = 23;
+
+  private final LongSupplier clock;
+  private final LongConsumer lost;
+  private int inHeader;
+  private int length;
+  private int missing;
+  private long arrivedAt;
+  private long late;
+
+  /// @param lost is told nanoseconds, when the bytes that were waited for have come
+  CongestionMeter(LongSupplier nanoClock, LongConsumer lost) {
+    this.clock = nanoClock;
+    this.lost = lost;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof ByteBuf bytes) {
+      arrived(bytes.readableBytes());
+      follow(bytes);
+    }
+    context.fireChannelRead(message);
+  }
+
+  private void arrived(int bytes) {
+    long now = clock.getAsLong();
+    long waited = missing > 0 || inHeader > 0 ? now - arrivedAt : 0;
+    arrivedAt = now;
+    late = Math.max(-SLACK_NANOS, late + waited - bytes * NANOS_PER_BYTE);
+    if (late >= SLACK_NANOS) {
+      lost.accept(late);
+      late = 0;
+    }
+  }
+
+  private void follow(ByteBuf bytes) {
+    for (int at = bytes.readerIndex(); at < bytes.writerIndex(); ) {
+      if (missing == 0) {
+        header(bytes.getUnsignedByte(at++));
+      } else {
+        int passed = Math.min(missing, bytes.writerIndex() - at);
+        missing -= passed;
+        at += passed;
+      }
+    }
+  }
+
+  private void header(int next) {
+    if (inHeader == 0 && (next < TYPE_MIN || next > TYPE_MAX)) {
+      return; // the answer of an HTTP proxy comes before the first record
+    }
+    length = (length << Byte.SIZE | next) & 0xffff;
+    if (++inHeader == HEADER_BYTES) {
+      inHeader = 0;
+      missing = length;
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.skerry.transport.security;
+
+import io.grpc.Context;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import java.net.URI;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/// Who a certificate says its holder is: the URI `skerry://CLUSTER/ROLE/NAME` among its alternative
+/// names.
+public record PeerIdentity(String cluster, Role role, String name) {
+  /// The identity of the caller, in every server call that passed {@link RoleGate}.
+  public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
+
+  private static final int URI_NAME = 6;
+  private static final String TOKEN = "token";
+
+  /// The form in certificates.
+  public String uri() {
+    return "skerry://" + cluster + '/' + role.word() + '/' + name;
+  }
+
+  /// The form in capabilities and audit lines: "user/alice".
+  public String principal() {
+    return role.word() + '/' + name;
+  }
+
+  /// The form in certificates of the access token that they were given for.
+  public String tokenUri(String token, TokenScope scope) {
+    String uri = "skerry://" + cluster + '/' + TOKEN + '/' + token;
+    return scope.parts().isEmpty() ? uri : uri + '/' + String.join("/", scope.parts());
+  }
+
+  /// Reads the identity; empty when the certificate carries none of ours.
+  public static Optional<PeerIdentity> of(X509Certificate certificate) {
+    return uris(certificate).stream().flatMap(uri -> parse(uri).stream()).findFirst();
+  }
+
+  /// The access token that a certificate was given for; empty for most.
+  static Optional<ShownToken> token(X509Certificate certificate) {
+    return uris(certificate).stream()
+        .map(uri -> List.of(uri.split("/", -1)))
+        .filter(parts -> parts.size() >= 5 && parts.get(3).equals(TOKEN))
+        .map(parts -> new ShownToken(parts.get(4), TokenScope.of(parts.subList(5, parts.size()))))
+        .findFirst();
+  }
+
+  private static List<String> uris(X509Certificate certificate) {
+    try {
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names == null
+          ? List.of()
+          : names.stream()
+              .filter(name -> name.get(0).equals(URI_NAME))
+              .map(name -> String.valueOf(name.get(1)))
+              .toList();
+    } catch (CertificateParsingException e) {
+      return List.of();
+    }
+  }
+
+  /// Reads the URI form.
+  public static Optional<PeerIdentity> parse(String text) {
+    URI uri;
+    try {
+      uri = URI.create(text);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+    if (!"skerry".equals(uri.getScheme()) || uri.getHost() == null || uri.getPath() == null) {
+      return Optional.empty();
+    }
+    String[] parts = uri.getPath().split("/", -1);
+    if (parts.length != 3 || parts[2].isEmpty()) {
+      return Optional.empty();
+    }
+    return Role.ofWord(parts[1]).map(role -> new PeerIdentity(uri.getHost(), role, parts[2]));
+  }
+}
