@@ -30,19 +30,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Methods, fields and values of enums stay what other versions take them for.
+/// Compares every protobuf method, field and enum value with a sorted golden file, so that wire and
+/// disk format changes show up in review. `-Dskerry.updateGolden=true` regenerates the file.
 final class MessageFormTest {
   private static final Path SOURCES = Path.of("src/main/protobuf");
-  private static final Path KEPT = Path.of("src/test/resources/messages.txt");
+  private static final Path GOLDEN = Path.of("src/test/resources/messages.txt");
 
   private static final List<FileDescriptor> FILES =
       List.of(
@@ -63,9 +63,6 @@ final class MessageFormTest {
           Log.getDescriptor(),
           Rows.getDescriptor());
 
-  /// A method of a service, a field of a message or a value of an enum.
-  private record Part(String of, String form) {}
-
   @Test
   void everyFileIsLookedAt() throws IOException {
     try (Stream<Path> files = Files.walk(SOURCES)) {
@@ -80,57 +77,56 @@ final class MessageFormTest {
   }
 
   @Test
-  void nothingChangesAndWhatIsNewIsWrittenDown() throws IOException {
-    List<Part> kept = new ArrayList<>();
-    for (String line : Files.readAllLines(KEPT)) {
-      String[] words = line.split(" ", -1);
-      Stream.of(words).skip(1).forEach(form -> kept.add(new Part(words[0], form)));
-    }
-    List<Part> now = new ArrayList<>();
+  void schemaMatchesGoldenFile() throws IOException {
+    List<String> actual = new ArrayList<>();
     for (FileDescriptor file : FILES) {
-      file.getServices().forEach(service -> add(service, now));
-      file.getMessageTypes().forEach(message -> add(message, now));
-      file.getEnumTypes().forEach(type -> add(type, now));
+      file.getServices().forEach(service -> add(service, actual));
+      file.getMessageTypes().forEach(message -> add(message, actual));
+      file.getEnumTypes().forEach(type -> add(type, actual));
+    }
+    Collections.sort(actual);
+    if (Boolean.getBoolean("skerry.updateGolden")) {
+      Files.write(GOLDEN, actual);
     }
 
-    String gone = lines(kept, now);
-    assertTrue(gone.isEmpty(), "other versions rely on what has changed or gone:\n" + gone);
-    String fresh = lines(now, kept);
-    assertTrue(fresh.isEmpty(), "add to the end of " + KEPT + ":\n" + fresh);
+    List<String> expected = Files.readAllLines(GOLDEN);
+    assertTrue(
+        expected.equals(actual),
+        () ->
+            "The schema differs from %s. If intended, run with -Dskerry.updateGolden=true.%n%s%s"
+                .formatted(
+                    GOLDEN,
+                    difference("- ", expected, actual),
+                    difference("+ ", actual, expected)));
   }
 
-  /// The parts that are not among the others, as the file has them.
-  private static String lines(List<Part> parts, List<Part> others) {
-    Map<String, String> lines = new TreeMap<>();
-    parts.stream()
-        .filter(part -> !others.contains(part))
-        .forEach(part -> lines.merge(part.of(), ' ' + part.form(), String::concat));
-    return lines.entrySet().stream()
-        .map(line -> line.getKey() + line.getValue() + '\n')
+  private static String difference(String prefix, List<String> lines, List<String> others) {
+    return lines.stream()
+        .filter(line -> !others.contains(line))
+        .map(line -> prefix + line + '\n')
         .collect(Collectors.joining());
   }
 
-  private static void add(ServiceDescriptor service, List<Part> parts) {
+  private static void add(ServiceDescriptor service, List<String> lines) {
     for (MethodDescriptor method : service.getMethods()) {
       String request = method.getInputType().getName() + (method.isClientStreaming() ? "*" : "");
       String reply = method.getOutputType().getName() + (method.isServerStreaming() ? "*" : "");
-      parts.add(new Part(service.getFullName(), method.getName() + ':' + request + ':' + reply));
+      lines.add(service.getFullName() + ' ' + method.getName() + ':' + request + ':' + reply);
     }
   }
 
-  private static void add(Descriptor message, List<Part> parts) {
+  private static void add(Descriptor message, List<String> lines) {
     for (FieldDescriptor field : message.getFields()) {
       String form = field.getNumber() + ":" + field.getName() + ':' + type(field) + label(field);
-      parts.add(new Part(message.getFullName(), form));
+      lines.add(message.getFullName() + ' ' + form);
     }
-    message.getNestedTypes().forEach(nested -> add(nested, parts));
-    message.getEnumTypes().forEach(nested -> add(nested, parts));
+    message.getNestedTypes().forEach(nested -> add(nested, lines));
+    message.getEnumTypes().forEach(nested -> add(nested, lines));
   }
 
-  private static void add(EnumDescriptor type, List<Part> parts) {
+  private static void add(EnumDescriptor type, List<String> lines) {
     type.getValues()
-        .forEach(
-            it -> parts.add(new Part(type.getFullName(), it.getNumber() + ":" + it.getName())));
+        .forEach(it -> lines.add(type.getFullName() + ' ' + it.getNumber() + ":" + it.getName()));
   }
 
   private static String type(FieldDescriptor field) {
