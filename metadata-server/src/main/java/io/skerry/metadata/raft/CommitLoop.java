@@ -61,7 +61,7 @@ final class CommitLoop implements AutoCloseable {
   private final Parking parking;
   private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
   private final LoopMeter meter = new LoopMeter();
-  private final Gathering gathering = new Gathering(ProcessorLoad.ofMachine()::crowded);
+  private final Gathering gathering = new Gathering();
   private final Thread thread;
 
   /// What the last batch knew of nodes and placement groups, which only batches of this loop change

@@ -1,7 +1,6 @@
 package io.skerry.metadata.raft;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 
 /// How long a batch waits for callers who were just answered (ADR 0107). An entry costs as much as
 /// a dozen commands, and those who change many names send the next command at once: without waiting
@@ -14,14 +13,9 @@ final class Gathering {
 
   static final long PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(4);
 
-  /// Where processors are short, callers come back later and each entry takes time from them (ADR
-  /// 0148).
-  static final long CROWDED_PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(12);
-
   /// Of batches that go without waiting after one has waited in vain.
   static final int REST_MAX = 63;
 
-  private final LongPredicate crowded;
   private int present;
   private int expected;
   private long appliedNanos;
@@ -29,11 +23,6 @@ final class Gathering {
   private boolean waited;
   private int rest;
   private int resting;
-
-  /// @param crowded whether processors are short at a time
-  Gathering(LongPredicate crowded) {
-    this.crowded = crowded;
-  }
 
   /// An entry has been applied.
   ///
@@ -53,10 +42,7 @@ final class Gathering {
     if (requests >= expected || resting > 0) {
       return 0;
     }
-    long patience =
-        crowded.test(nowNanos)
-            ? Math.min(CROWDED_PATIENCE_NANOS_MAX, 4 * flightNanos)
-            : Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos);
+    long patience = Math.min(PATIENCE_NANOS_MAX, 2 * flightNanos);
     long left = patience - (nowNanos - appliedNanos);
     if (left <= 0) {
       return 0;

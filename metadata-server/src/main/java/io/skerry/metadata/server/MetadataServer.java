@@ -33,7 +33,6 @@ import io.skerry.metadata.membership.VoterSteps;
 import io.skerry.metadata.placement.BalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.Rehearsal;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rpc.Access;
 import io.skerry.metadata.rpc.AccessTokenHandlers;
@@ -116,7 +115,6 @@ public final class MetadataServer implements AutoCloseable {
   /// @throws Refusal if it must not start; nothing is left running
   public static MetadataServer start(
       MetadataConfig config, InstantSource clock, Consumer<Throwable> fatal) throws Refusal {
-    Rehearsal.run();
     MetadataServer server = new MetadataServer(config, clock);
     try {
       server.open(fatal);

@@ -61,7 +61,6 @@ final class Database {
   private final Tombstones tombstones;
   private final OutcomeBounds outcomes;
   private final RowCache rows = new RowCache();
-  private final YoungNames names = new YoungNames();
   private final LastChanges lastChanges = new LastChanges();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
@@ -118,10 +117,6 @@ final class Database {
   /// Rows of it that were read lately.
   RowCache rows() {
     return rows;
-  }
-
-  YoungNames names() {
-    return names;
   }
 
   LastChanges lastChanges() {

@@ -99,7 +99,6 @@ public final class MetadataStore implements AutoCloseable {
         sight.recent().add(index, change, unstored);
       }
     }
-    sight.database().names().add(changes);
     sight.database().lastChanges().add(index, changes);
     if (ranges.isEmpty()) {
       sight.show(index);

@@ -75,9 +75,6 @@ public final class StoreView implements StateReader, AutoCloseable {
     if (kept.isPresent()) {
       return (Optional<R>) kept.get().row();
     }
-    if (database.names().excludes(key)) {
-      return Optional.empty();
-    }
     byte[] value = database.rocks().get(options, Keys.of(key));
     return (Optional<R>) database.rows().decode(key, value, index).row();
   }

@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A batch waits for those who were just answered, not for long, and seldom in vain.
 final class GatheringTest {
   private static final long FLIGHT = 1_000_000;
   private static final int ROUNDS = 1_000;
 
-  private boolean crowded;
-  private final Gathering gathering = new Gathering(_ -> crowded);
+  private final Gathering gathering = new Gathering();
 
   @Test
   void aCallerAloneNeverWaits() {
@@ -42,17 +41,6 @@ final class GatheringTest {
   }
 
   @Test
-  void whereProcessorsAreShortABatchWaitsLongerButNotForACallerAlone() {
-    crowded = true;
-    gathering.applied(8, 0, FLIGHT, 0);
-    assertEquals(4 * FLIGHT, gathering.patienceNanos(1, 0));
-    gathering.applied(8, 0, 80 * FLIGHT, 0);
-    assertEquals(Gathering.CROWDED_PATIENCE_NANOS_MAX, gathering.patienceNanos(1, 0));
-    gathering.applied(1, 0, FLIGHT, 0);
-    assertEquals(0, gathering.patienceNanos(1, 0));
-  }
-
-  @Test
   void waitingThatIsInVainBecomesRareAndComesBackWhenItPays() {
     assertTrue(waits(0) < ROUNDS / 40);
     assertTrue(waits(8) >= ROUNDS - Gathering.REST_MAX);
@@ -60,9 +48,8 @@ final class GatheringTest {
 
   /// Requests of many clients at a steady rate, of which none depends on an answer.
   @ParameterizedTest
-  @CsvSource({"1,false", "2,false", "5,false", "20,false", "1,true", "5,true", "20,true"})
-  void thoseWhoComeAnywayAreSeldomWaitedFor(int inFlight, boolean processorsShort) {
-    crowded = processorsShort;
+  @ValueSource(ints = {1, 2, 5, 20})
+  void thoseWhoComeAnywayAreSeldomWaitedFor(int inFlight) {
     long apart = FLIGHT / inFlight;
     int answered = inFlight;
     int waits = 0;

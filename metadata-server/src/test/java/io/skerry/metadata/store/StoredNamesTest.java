@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P2: a view shows the names of its entry, whether recent rows, the cache, the filter of young
-/// names or the database answers. Compared with sorted maps.
+/// P2: a view shows the names of its entry, whether recent rows, the cache or the database answers.
+/// Compared with sorted maps.
 final class StoredNamesTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("skerry-test", 1, 7);
   private static final int ENTRIES = 600;

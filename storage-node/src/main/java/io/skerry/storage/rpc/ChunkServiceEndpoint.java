@@ -15,16 +15,12 @@ import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import io.skerry.transport.security.PeerIdentity;
-import java.util.concurrent.Semaphore;
 
 /// The chunk service, with marshallers that leave blocks where they lie.
 public final class ChunkServiceEndpoint implements BindableService {
-  /// As many as one connection may have calls. Readers beyond them make a call for each read.
-  private static final int LINES_MAX = 128;
 
   private final ChunkCalls calls;
   private final Onward onward;
-  private final Semaphore lines = new Semaphore(LINES_MAX);
 
   public ChunkServiceEndpoint(ChunkCalls calls, Onward onward) {
     this.calls = calls;
@@ -38,7 +34,6 @@ public final class ChunkServiceEndpoint implements BindableService {
         .addMethod(BulkMethods.relay(), ServerCalls.asyncBidiStreamingCall(this::relay))
         .addMethod(BulkMethods.put(), ServerCalls.asyncUnaryCall(this::put))
         .addMethod(BulkMethods.read(), ServerCalls.asyncServerStreamingCall(this::read))
-        .addMethod(BulkMethods.reads(), ServerCalls.asyncBidiStreamingCall(this::reads))
         .build();
   }
 
@@ -69,21 +64,10 @@ public final class ChunkServiceEndpoint implements BindableService {
   }
 
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {
-    ReadCall.alone(
-        calls,
-        PeerIdentity.CALLER.get(),
-        (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames,
-        request);
-  }
-
-  private StreamObserver<ReadRequest> reads(StreamObserver<BulkMessage<ReadFrame>> frames) {
-    ReadLine line =
-        new ReadLine(
+    new ReadCall(
             calls,
             PeerIdentity.CALLER.get(),
-            (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames,
-            lines);
-    line.begin();
-    return line;
+            (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames)
+        .begin(request);
   }
 }

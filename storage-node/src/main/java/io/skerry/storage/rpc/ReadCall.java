@@ -29,46 +29,31 @@ final class ReadCall implements StallWatch.Stream {
 
   /// A range of the library is handed to the transport at once, so it outlasts no capability here,
   /// however slow the line is. Only fast streams ask for more in one call (ADR 0115).
-  static final int ON_READY_BYTES = 1 << 20;
+  private static final int ON_READY_BYTES = 1 << 20;
 
   private final ChunkCalls calls;
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
-  private final Runnable served;
   private Optional<StreamLimit.Entry> place = Optional.empty();
   private Optional<Range> range = Optional.empty();
   private long expiresAtMillis;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
 
-  /// @param frames is told of a refusal, but not of the end
-  /// @param served is run when the last frame is with the transport
   ReadCall(
       ChunkCalls calls,
       PeerIdentity caller,
-      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames,
-      Runnable served) {
+      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames) {
     this.calls = calls;
     this.caller = caller;
     this.frames = frames;
-    this.served = served;
-  }
-
-  /// A read that has a call to itself.
-  static void alone(
-      ChunkCalls calls,
-      PeerIdentity caller,
-      ServerCallStreamObserver<BulkMessage<ReadFrame>> frames,
-      ReadRequest request) {
-    ReadCall read = new ReadCall(calls, caller, frames, frames::onCompleted);
-    frames.setOnCancelHandler(read::close);
-    frames.setOnReadyThreshold(ON_READY_BYTES);
-    frames.setOnReadyHandler(read::pump);
-    read.begin(request);
   }
 
   void begin(ReadRequest request) {
+    frames.setOnCancelHandler(this::close);
+    frames.setOnReadyThreshold(ON_READY_BYTES);
+    frames.setOnReadyHandler(this::pump);
     calls.stalls().add(this);
     enter(request);
   }
@@ -115,7 +100,7 @@ final class ReadCall implements StallWatch.Stream {
     if (request.getDoubted()) {
       calls.doubts().heard(key);
       close();
-      served.run();
+      frames.onCompleted();
       return;
     }
     try {
@@ -134,8 +119,7 @@ final class ReadCall implements StallWatch.Stream {
     }
   }
 
-  /// Sends what the transport takes now.
-  synchronized void pump() {
+  private synchronized void pump() {
     if (closed || range.isEmpty()) {
       return;
     }
@@ -153,7 +137,7 @@ final class ReadCall implements StallWatch.Stream {
         calls.counters().bytesRead().add(bytes);
         if (left.advance(run.checksums().size())) {
           close();
-          served.run();
+          frames.onCompleted();
           return;
         }
       }
@@ -191,7 +175,7 @@ final class ReadCall implements StallWatch.Stream {
     frames.onError(Failures.answer(failure, chunk, calls.counters()));
   }
 
-  synchronized void close() {
+  private synchronized void close() {
     if (closed) {
       return;
     }

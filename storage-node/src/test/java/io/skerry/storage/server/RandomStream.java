@@ -46,16 +46,11 @@ final class RandomStream {
       Random random, PresentedCapability write, PresentedCapability read, SealedChunk content) {
     this.random = random;
     this.content = content;
-    String[] names = {"Write", "Write", "Relay", "Put", "Read", "Reads"};
+    String[] names = {"Write", "Write", "Relay", "Put", "Read"};
     String name = names[random.nextInt(names.length)];
     switch (name) {
       case "Put" -> messages.add(put(proof(write)).toByteArray());
       case "Read" -> messages.add(read(proof(read)).toByteArray());
-      case "Reads" -> {
-        for (int i = random.nextInt(4); i > 0; i--) {
-          messages.add(read(proof(read)).toByteArray());
-        }
-      }
       default -> frames(proof(write), name.equals("Relay")).forEach(it -> messages.add(bytes(it)));
     }
     if (chance(8)) {

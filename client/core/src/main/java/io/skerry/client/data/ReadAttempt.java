@@ -2,7 +2,6 @@ package io.skerry.client.data;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -41,7 +40,6 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   private final long startedAt = System.nanoTime();
   private final List<BlockRun> frames = new ArrayList<>();
   private Optional<ClientCallStreamObserver<ReadRequest>> stream = Optional.empty();
-  private Optional<ReadLine> line = Optional.empty();
   private Optional<String> failure = Optional.empty();
   private boolean blamed;
   private boolean complete;
@@ -63,10 +61,6 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
     return member;
   }
 
-  BlockRequest request() {
-    return request;
-  }
-
   boolean congested() {
     return congestion.lasts();
   }
@@ -78,7 +72,7 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
     }
   }
 
-  ReadRequest message() {
+  private ReadRequest message() {
     return ReadRequest.newBuilder()
         .setCapability(member.proof())
         .setFirstBlock(request.firstBlock())
@@ -89,25 +83,17 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
   /// Sends the request; nothing waits here.
   void ask() {
     synchronized (lock) {
-      line = nodes.lines(member).ask(this, () -> call(BulkMethods.reads()));
-      if (line.isEmpty()) {
-        askAlone();
-      }
-    }
-  }
-
-  /// The same by a call of its own; also when a line has ended without a word about it.
-  void askAlone() {
-    synchronized (lock) {
       if (!ended()) {
-        ClientCalls.asyncServerStreamingCall(call(BulkMethods.read()), message(), this);
+        ClientCalls.asyncServerStreamingCall(call(), message(), this);
       }
     }
   }
 
-  private <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method) {
+  private ClientCall<ReadRequest, BulkMessage<ReadFrame>> call() {
     return nodes.call(
-        member, method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
+        member,
+        BulkMethods.read(),
+        CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
   }
 
   @Override
@@ -164,7 +150,6 @@ final class ReadAttempt implements ClientResponseObserver<ReadRequest, BulkMessa
 
   private void fail(String why, boolean nodeIsToBlame) {
     over(why, nodeIsToBlame);
-    line.ifPresent(it -> it.giveUp(this, why));
     stream.ifPresent(requests -> requests.cancel(why, null));
   }
 

@@ -65,10 +65,6 @@ public final class StorageNodes {
         .anyMatch(it -> it.getKey() != member.node() && it.getValue().congestion.lasts());
   }
 
-  ReadLines lines(ChunkMember member) {
-    return record(member).lines;
-  }
-
   /// The member failed or was silent just now.
   void failed(ChunkMember member) {
     record(member).suspectUntil.set(System.nanoTime() + SUSPECT_NANOS);
@@ -214,7 +210,6 @@ public final class StorageNodes {
     private final Congestion congestion;
     private final AtomicLong suspectUntil = new AtomicLong(System.nanoTime());
     private final AnswerTimes times = new AnswerTimes(System::nanoTime);
-    private final ReadLines lines = new ReadLines();
     private final AtomicLong frameAt = new AtomicLong(System.nanoTime());
     private final AtomicLong read = new AtomicLong();
     private final AtomicLong written = new AtomicLong();

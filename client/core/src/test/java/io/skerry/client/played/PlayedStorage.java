@@ -77,7 +77,6 @@ public final class PlayedStorage extends ChunkServiceImplBase {
   private final AtomicInteger longReads = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicInteger doubts = new AtomicInteger();
-  private final PlayedLines lines = new PlayedLines(this::read);
   private volatile Mood mood = Mood.WELL;
   private volatile Trick trick = Trick.NONE;
   private volatile UnaryOperator<Receipt.Builder> forgery = UnaryOperator.identity();
@@ -134,10 +133,6 @@ public final class PlayedStorage extends ChunkServiceImplBase {
                 return ByteString.copyFrom(bytes);
               });
     }
-  }
-
-  public PlayedLines lines() {
-    return lines;
   }
 
   public int chunks() {
@@ -256,11 +251,6 @@ public final class PlayedStorage extends ChunkServiceImplBase {
     public void onCompleted() {
       over = true;
     }
-  }
-
-  @Override
-  public StreamObserver<ReadRequest> reads(StreamObserver<ReadFrame> answers) {
-    return lines.open(answers);
   }
 
   @Override

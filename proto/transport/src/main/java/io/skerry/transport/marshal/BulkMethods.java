@@ -46,11 +46,6 @@ public final class BulkMethods {
                   ReadFrame.getDefaultInstance(), ReadFrame.BLOCKS_FIELD_NUMBER, ARRAYS))
           .build();
 
-  private static final MethodDescriptor<ReadRequest, BulkMessage<ReadFrame>> READS =
-      ChunkServiceGrpc.getReadsMethod().toBuilder(
-              READ.getRequestMarshaller(), READ.getResponseMarshaller())
-          .build();
-
   private BulkMethods() {}
 
   public static MethodDescriptor<BulkMessage<WriteFrame>, Receipt> write() {
@@ -67,10 +62,6 @@ public final class BulkMethods {
 
   public static MethodDescriptor<ReadRequest, BulkMessage<ReadFrame>> read() {
     return READ;
-  }
-
-  public static MethodDescriptor<ReadRequest, BulkMessage<ReadFrame>> reads() {
-    return READS;
   }
 
   /// Nobody may read these blocks any more, nor others that came with the same message: their array
