@@ -23,21 +23,13 @@ import io.skerry.cli.admin.KeyErase;
 import io.skerry.cli.admin.KeyList;
 import io.skerry.cli.admin.KeyRotate;
 import io.skerry.cli.admin.KeyShow;
-import io.skerry.cli.admin.NamespaceCoding;
 import io.skerry.cli.admin.NamespaceCommand;
-import io.skerry.cli.admin.NamespaceCompression;
 import io.skerry.cli.admin.NamespaceCreate;
 import io.skerry.cli.admin.NamespaceGrant;
-import io.skerry.cli.admin.NamespaceHome;
-import io.skerry.cli.admin.NamespaceInline;
 import io.skerry.cli.admin.NamespaceList;
-import io.skerry.cli.admin.NamespaceQuota;
 import io.skerry.cli.admin.NamespaceRecode;
-import io.skerry.cli.admin.NamespaceReplicas;
+import io.skerry.cli.admin.NamespaceSet;
 import io.skerry.cli.admin.NamespaceShow;
-import io.skerry.cli.admin.NamespaceSites;
-import io.skerry.cli.admin.NamespaceTrash;
-import io.skerry.cli.admin.NamespaceVoters;
 import io.skerry.cli.admin.NodeCommand;
 import io.skerry.cli.admin.NodeDrain;
 import io.skerry.cli.admin.NodeLearner;
@@ -244,16 +236,8 @@ final class CommandTable {
                 .addSubcommand("create", new NamespaceCreate(handed))
                 .addSubcommand("show", new NamespaceShow(handed))
                 .addSubcommand("grant", new NamespaceGrant(handed))
-                .addSubcommand("quota", new NamespaceQuota(handed))
-                .addSubcommand("home", new NamespaceHome(handed))
-                .addSubcommand("replicas", new NamespaceReplicas(handed))
-                .addSubcommand("sites", new NamespaceSites(handed))
-                .addSubcommand("voters", new NamespaceVoters(handed))
-                .addSubcommand("inline", new NamespaceInline(handed))
-                .addSubcommand("coding", new NamespaceCoding(handed))
-                .addSubcommand("recode", new NamespaceRecode(handed))
-                .addSubcommand("compression", new NamespaceCompression(handed))
-                .addSubcommand("trash", new NamespaceTrash(handed)));
+                .addSubcommand("set", NamespaceSet.commandLine(handed))
+                .addSubcommand("recode", new NamespaceRecode(handed)));
     commands.put(
         "user",
         handed ->

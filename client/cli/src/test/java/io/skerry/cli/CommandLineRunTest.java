@@ -132,6 +132,14 @@ class CommandLineRunTest {
     "bench meta --list -1, --list must not",
     "bench meta --fill 1000 --threads 0, --threads must be",
     "bench meta --large 250 --hot, are not for",
+    "namespace set demo colour=red, valid keys: replicas",
+    "namespace set demo trash, expected KEY=VALUE",
+    "namespace set demo trash=1d trash=2d, duplicate key",
+    "namespace set demo leader-site=, missing value",
+    "namespace set demo trash=soon, expected trash=DURATION|disabled",
+    "namespace set demo quota-bytes=7d, not a size",
+    "namespace set demo erasure-coding=rs-1-0, invalid scheme",
+    "namespace create demo --replicas 0, invalid replica count",
     "token create console c9, role is",
     "touch -d yesterday /demo/x, not a time"
   })

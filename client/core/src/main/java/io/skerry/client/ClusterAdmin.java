@@ -3,14 +3,11 @@ package io.skerry.client;
 import io.skerry.client.metadata.AdminCalls;
 import io.skerry.client.metadata.BackupCalls;
 import io.skerry.client.metadata.KeyCalls;
-import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Administration: reading is open to every user, changing needs the role admin.
@@ -73,77 +70,26 @@ public final class ClusterAdmin {
     return calls.policies().createNamespace(spec);
   }
 
-  /// Has the metadata of a namespace led at a site: who changes something there waits for no long
-  /// line. Where other namespaces of the same metadata group want another site the most wanted one
-  /// wins; while no server there can lead, others do.
+  /// Changes settings of a namespace atomically: either all of them change or none. Data movement
+  /// and voter changes continue in the background; see [#health] and [#describe]. Thread-safe.
   ///
-  /// @param site of a metadata server; empty: any
-  public NamespaceStatus setHomeSite(String namespace, String site) throws SkerryException {
-    return calls.policies().setHomeSite(namespace, site);
-  }
-
-  /// Raises the replica count of namespaces that have no site constraint. Existing data is copied
-  /// in the background; [#health] reports the progress.
-  ///
-  /// @param namespaces must include all namespaces that have the same replica count, because they
-  ///   share placement groups
-  /// @param replicas the new count, 1 to 9
-  /// @param minReplicas replicas that must be durable before a write is acknowledged; 0 keeps the
-  ///   current value, but raises it to 2 if there are several replicas
-  /// @return the new settings of the first namespace
-  /// @throws SkerryException INVALID_ARGUMENT if the count is below the current one or above the
-  ///   number of running storage nodes, or if a namespace is missing from the list
-  public NamespaceStatus raiseReplicas(List<String> namespaces, int replicas, int minReplicas)
+  /// @param name the namespace, without a leading slash
+  /// @param update the settings to change
+  /// @return the namespace with its new settings
+  /// @throws SkerryException NOT_FOUND if the namespace does not exist; INVALID_ARGUMENT if a value
+  ///   is out of range or conflicts with another setting; NOT_PERMITTED if a named voter is down
+  public NamespaceStatus updateNamespace(String name, NamespaceUpdate update)
       throws SkerryException {
-    return calls.policies().raiseReplicas(namespaces, replicas, minReplicas);
+    return updateNamespace(List.of(name), update);
   }
 
-  /// Binds contents to other sites, or to other numbers of copies there. Returns at once, with the
-  /// first namespace; [#health] shows how far they have moved.
+  /// Like [#updateNamespace(String, NamespaceUpdate)], for several namespaces in one transaction.
+  /// Namespaces that share placement groups must change their replica count or sites together.
   ///
-  /// @param namespaces all that are bound to the same sites now
-  /// @param minCopies that a write waits for; 0: as before
-  public NamespaceStatus setSites(List<String> namespaces, SiteCopies sites, int minCopies)
+  /// @return the first namespace; the settings of the others may take effect slightly later
+  public NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
       throws SkerryException {
-    return calls.policies().setSites(namespaces, sites, minCopies);
-  }
-
-  /// Says which metadata servers vote in the group of a namespace, and so of all that share it; the
-  /// others follow as learners. Returns at once; [#describe] shows how far it is.
-  ///
-  /// @param voters names of 3 to 9 that are up; none: those that vote in the cluster
-  public NamespaceStatus setVoters(String namespace, List<String> voters) throws SkerryException {
-    return calls.policies().setVoters(namespace, voters);
-  }
-
-  /// Says which files the metadata service keeps itself from now on. What is there stays where it
-  /// is, and can be read whatever is said here.
-  ///
-  /// @param bytes of the largest, at most 65,536; 0: storage nodes take everything
-  public NamespaceStatus setInline(String namespace, int bytes) throws SkerryException {
-    return calls.policies().setInline(namespace, bytes);
-  }
-
-  /// Says how clients compress what they write to a namespace from now on. What is there stays as
-  /// it is, and can be read whatever is said here.
-  public NamespaceStatus setCompression(String namespace, Compression compression)
-      throws SkerryException {
-    return calls.policies().setCompression(namespace, compression);
-  }
-
-  /// Has contents that are not new any more cut into fragments, which take less room than copies
-  /// and outlive as many losses. It takes a storage node for each fragment; until there are enough,
-  /// contents stay in copies. What lies in fragments already stays so until [#startRecoding].
-  ///
-  /// @param age that contents must have
-  public NamespaceStatus setCoding(String namespace, Coding coding, Duration age)
-      throws SkerryException {
-    return calls.policies().setCoding(namespace, Optional.of(coding), age.toSeconds());
-  }
-
-  /// Has all contents that are still in copies stay so.
-  public NamespaceStatus keepCopies(String namespace) throws SkerryException {
-    return calls.policies().setCoding(namespace, Optional.empty(), 0);
+    return calls.policies().updateNamespace(names, update);
   }
 
   /// Has workers write anew what lies in fragments of another coding than the namespace has now. It
@@ -161,24 +107,6 @@ public final class ClusterAdmin {
   /// @return bytes that were left at the last count; 0: it was not under way
   public long stopRecoding(String namespace) throws SkerryException {
     return calls.policies().stopRecoding(namespace);
-  }
-
-  /// Limits what a namespace may hold. What is there stays, even if it is more. What was deleted
-  /// counts until it is purged, some seconds for large trees.
-  ///
-  /// @param bytes content of all files, each byte counted once, holes not; 0: no limit
-  /// @param inodes files, directories and other things; 0: no limit
-  public NamespaceStatus setQuota(String namespace, long bytes, long inodes)
-      throws SkerryException {
-    return calls.policies().setQuota(namespace, bytes, inodes);
-  }
-
-  /// Says how long what is removed from a namespace can be brought back: {@link FileSystem#trash}.
-  /// It holds for what is in the trash already, too.
-  ///
-  /// @param time in whole seconds; zero: what is removed is gone
-  public NamespaceStatus setTrash(String namespace, Duration time) throws SkerryException {
-    return calls.policies().setTrash(namespace, time.toSeconds());
   }
 
   /// Gives a role in a namespace instead of the one before; its owners may, too. Of the roles that

@@ -4,6 +4,7 @@ import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteCopies;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
 /// @param coding of contents that are not new any more; empty: they stay in copies
 /// @param codingAfterSeconds how old contents are then
 /// @param homeSite where its metadata is led if that is possible; empty: anywhere
+/// @param voters configured voters of its metadata group; empty if it uses the cluster's voters
 /// @param codedBytes contents that lie in fragments now; told in listings only
 /// @param recodingBytes left to recode at the last count; 0: that is not under way; told in
 ///   listings only
@@ -43,6 +45,7 @@ public record NamespaceStatus(
     Optional<Coding> coding,
     long codingAfterSeconds,
     String homeSite,
+    List<String> voters,
     long codedBytes,
     long recodingBytes,
     SiteCopies sites,

@@ -11,8 +11,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 
 /// What was removed from namespaces that keep such things for a while: {@link
-/// ClusterAdmin#setTrash}. Everybody sees and decides about what he could take out of its directory
-/// himself, then and now.
+/// ClusterAdmin#updateNamespace}. Everybody sees and decides about what he could take out of its
+/// directory himself, then and now.
 public final class Trash {
   private final TrashCalls calls;
 

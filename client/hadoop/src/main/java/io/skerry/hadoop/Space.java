@@ -5,6 +5,7 @@ import io.skerry.client.DirectoryQuotaStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
 import io.skerry.client.SpaceStatus;
+import io.skerry.proto.types.NamespaceUpdate;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
@@ -85,7 +86,12 @@ final class Space {
               wanted(
                   space, connection.copies(namespace), now.map(DirectoryQuotaStatus::quotaBytes));
           if (ClusterPaths.isNamespace(path)) {
-            connection.skerry().cluster().setQuota(namespace, bytes, inodes);
+            connection
+                .skerry()
+                .cluster()
+                .updateNamespace(
+                    namespace,
+                    NamespaceUpdate.builder().quotaBytes(bytes).quotaInodes(inodes).build());
           } else {
             connection.files().quotas().set(path, bytes, inodes);
           }

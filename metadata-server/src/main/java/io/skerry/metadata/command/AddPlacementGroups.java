@@ -49,7 +49,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sit
     return new Outcome.Done(ids, List.of());
   }
 
-  /// Whether groups of this size were planned just before [RaiseReplicas] made them unnecessary.
+  /// Whether groups of this size were planned just before [UpdateNamespace] made them unnecessary.
   private boolean obsolete(Overlay state, int size) {
     List<Namespace> users = SiteRules.boundTo(state, sites);
     return size < CreateNamespace.COPIES_DEFAULT

@@ -36,6 +36,7 @@ public record CreateNamespace(
   static final int MIN_COPIES_DEFAULT = 2;
   static final int COPIES_MAX = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
+  private static final int INLINE_BYTES_DEFAULT = 4 << 10;
 
   /// Of the policy's `inlineBytes`, where 0 means none: takes the default.
   public static final int INLINE_BY_DEFAULT = -1;
@@ -109,11 +110,11 @@ public record CreateNamespace(
         || chunkBytes % blockBytes != 0) {
       throw invalid("a chunk has whole blocks and at most 64 MiB");
     }
-    int usualInline = sites.anywhere() ? SetInline.BYTES_DEFAULT : 0;
+    int usualInline = sites.anywhere() ? INLINE_BYTES_DEFAULT : 0;
     int inline =
         policy.inlineBytes() == INLINE_BY_DEFAULT
             ? usualInline
-            : SetInline.checked(policy.inlineBytes());
+            : UpdateNamespace.validInlineThreshold(policy.inlineBytes());
     return new Namespace.Policy(
         copies,
         minCopies,

@@ -53,8 +53,8 @@ final class MetadataGroups {
       if (of(state, namespace).voters().contains(server)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            "%s is a voter of /%s; name others first: skerry namespace voters"
-                .formatted(server, namespace.name()));
+            "%s is a voter of /%s; replace it first: skerry namespace set %s voters=..."
+                .formatted(server, namespace.name(), namespace.name()));
       }
     }
   }

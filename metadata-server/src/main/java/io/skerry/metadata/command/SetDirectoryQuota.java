@@ -27,7 +27,8 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
     Inode inode = Kinds.requireDirectory(new PathWalk(state, caller).resolve(directory));
     if (inode.id().equals(InodeId.ROOT)) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A namespace has a quota of its own: skerry namespace quota");
+          ErrorCode.INVALID_ARGUMENT,
+          "A namespace has a quota of its own: skerry namespace set NAME quota-bytes=SIZE");
     }
     Optional<DirectoryQuota> known = state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
     if (known.isPresent()) {

@@ -92,7 +92,7 @@ final class SiteRules {
           ErrorCode.INVALID_ARGUMENT,
           ("Fragments of %s would lie at %s and be lost with one site, unlike copies; give the"
                   + " namespace a coding with more parity (rs-3-3 at two sites, rs-4-2 at three) or"
-                  + " none: skerry namespace coding")
+                  + " none: skerry namespace set NAME erasure-coding=...")
               .formatted(bound.coding(), bound.shares()));
     }
   }

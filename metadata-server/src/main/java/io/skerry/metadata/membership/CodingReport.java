@@ -40,7 +40,7 @@ final class CodingReport {
                 "namespace " + namespace.name(),
                 tooFewNodes(kind),
                 "they stay in copies, which are as safe and take more room",
-                "add storage nodes, or give it up: skerry namespace coding %s none"
+                "add storage nodes, or give it up: skerry namespace set %s erasure-coding=none"
                     .formatted(namespace.name())));
       }
     }

@@ -144,10 +144,11 @@ public final class HealthCheck {
     for (var namespace : rows.namespaces()) {
       if (namespace.policy().copies() == 1) {
         warnings.add(
-            "namespace %s has one replica; add nodes, then see: skerry namespace %s --help"
+            "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
                 .formatted(
                     namespace.name(),
-                    namespace.policy().sites().anywhere() ? "replicas" : "sites"));
+                    namespace.name(),
+                    namespace.policy().sites().anywhere() ? "replicas=3" : "sites=SITE=N,..."));
       } else if (namespace.policy().minCopies() == 1) {
         warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
       }

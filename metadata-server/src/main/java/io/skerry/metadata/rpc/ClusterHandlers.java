@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc;
 
+import com.google.protobuf.TextFormat;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.command.Caller;
@@ -46,22 +47,14 @@ import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
-import io.skerry.proto.rpc.RaiseReplicasRequest;
 import io.skerry.proto.rpc.RecodeReply;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.SetActingRequest;
-import io.skerry.proto.rpc.SetCodingRequest;
-import io.skerry.proto.rpc.SetCompressionRequest;
-import io.skerry.proto.rpc.SetHomeRequest;
-import io.skerry.proto.rpc.SetInlineRequest;
-import io.skerry.proto.rpc.SetQuotaRequest;
-import io.skerry.proto.rpc.SetSitesRequest;
-import io.skerry.proto.rpc.SetTrashRequest;
 import io.skerry.proto.rpc.SetUserGroupsRequest;
-import io.skerry.proto.rpc.SetVotersRequest;
+import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
@@ -179,33 +172,11 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   }
 
   @Override
-  public void setQuota(SetQuotaRequest request, StreamObserver<NamespaceReply> observer) {
-    change(observer, "SetQuota", request.getNamespace(), () -> namespaces.limit(request));
-  }
-
-  @Override
-  public void setHome(SetHomeRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespace() + ' ' + request.getSite();
-    change(observer, "SetHome", what, () -> namespaces.settle(request));
-  }
-
-  @Override
-  public void raiseReplicas(RaiseReplicasRequest request, StreamObserver<NamespaceReply> observer) {
-    String what =
-        request.getNamespacesList() + " " + request.getReplicas() + " " + request.getMinReplicas();
-    change(observer, "RaiseReplicas", what, () -> namespaces.raiseReplicas(request));
-  }
-
-  @Override
-  public void setSites(SetSitesRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespacesList() + " " + request.getSitesList();
-    change(observer, "SetSites", what, () -> namespaces.move(request));
-  }
-
-  @Override
-  public void setVoters(SetVotersRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespace() + ' ' + request.getVotersList();
-    change(observer, "SetVoters", what, () -> namespaces.seat(request, nodes.electorate()));
+  public void updateNamespace(
+      UpdateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
+    String patch = TextFormat.printer().emittingSingleLine(true).printToString(request.getPatch());
+    String what = String.join(",", request.getNamespacesList()) + ' ' + patch.strip();
+    change(observer, "UpdateNamespace", what, () -> namespaces.update(request, nodes.electorate()));
   }
 
   @Override
@@ -217,33 +188,9 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   }
 
   @Override
-  public void setInline(SetInlineRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespace() + ' ' + request.getBytes();
-    change(observer, "SetInline", what, () -> namespaces.keep(request));
-  }
-
-  @Override
-  public void setCompression(
-      SetCompressionRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespace() + ' ' + request.getCompression();
-    change(observer, "SetCompression", what, () -> namespaces.compress(request));
-  }
-
-  @Override
-  public void setCoding(SetCodingRequest request, StreamObserver<NamespaceReply> observer) {
-    change(observer, "SetCoding", request.getNamespace(), () -> namespaces.code(request));
-  }
-
-  @Override
   public void recode(RecodeRequest request, StreamObserver<RecodeReply> observer) {
     String what = request.getNamespace() + (request.getStop() ? " stop" : "");
     change(observer, "Recode", what, () -> namespaces.recode(request));
-  }
-
-  @Override
-  public void setTrash(SetTrashRequest request, StreamObserver<NamespaceReply> observer) {
-    String what = request.getNamespace() + ' ' + request.getSeconds();
-    change(observer, "SetTrash", what, () -> namespaces.keepRemoved(request));
   }
 
   @Override

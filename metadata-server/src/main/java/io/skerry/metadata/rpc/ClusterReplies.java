@@ -176,6 +176,7 @@ final class ClusterReplies {
         .setChunkBytes(namespace.policy().chunkBytes())
         .setInlineBytes(namespace.policy().inlineBytes())
         .setHomeSite(namespace.homeSite())
+        .addAllVoters(rows.metadataGroup(namespace.group()).voters())
         .addAllRoles(roles(namespace, rows))
         .addAllSites(namespace.policy().sites().ofCopies())
         .setQuotaBytes(namespace.quota().bytes())

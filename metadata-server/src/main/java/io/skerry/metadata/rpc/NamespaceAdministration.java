@@ -6,18 +6,10 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
 import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.GrantRole;
-import io.skerry.metadata.command.RaiseReplicas;
 import io.skerry.metadata.command.Recoding;
-import io.skerry.metadata.command.SetCoding;
-import io.skerry.metadata.command.SetCompression;
-import io.skerry.metadata.command.SetHome;
-import io.skerry.metadata.command.SetInline;
-import io.skerry.metadata.command.SetQuota;
-import io.skerry.metadata.command.SetSites;
-import io.skerry.metadata.command.SetTrash;
-import io.skerry.metadata.command.SetVoters;
 import io.skerry.metadata.command.StartRecoding;
 import io.skerry.metadata.command.StopRecoding;
+import io.skerry.metadata.command.UpdateNamespace;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.Counter;
@@ -25,28 +17,21 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
-import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesReply;
 import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NamespaceReply;
-import io.skerry.proto.rpc.RaiseReplicasRequest;
 import io.skerry.proto.rpc.RecodeReply;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.proto.rpc.SetCodingRequest;
-import io.skerry.proto.rpc.SetCompressionRequest;
-import io.skerry.proto.rpc.SetHomeRequest;
-import io.skerry.proto.rpc.SetInlineRequest;
-import io.skerry.proto.rpc.SetQuotaRequest;
-import io.skerry.proto.rpc.SetSitesRequest;
-import io.skerry.proto.rpc.SetTrashRequest;
-import io.skerry.proto.rpc.SetVotersRequest;
+import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
 import java.time.Duration;
@@ -86,7 +71,7 @@ final class NamespaceAdministration {
             wish.getBlockBytes(),
             wish.getChunkBytes(),
             wish.hasInlineBytes() ? wish.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
-            wish.hasCompression() ? compression(wish.getCompression()) : SetCompression.BY_DEFAULT,
+            wish.hasCompression() ? compression(wish.getCompression()) : Compression.ZSTD,
             Optional.empty(),
             new SiteCopies(wish.getSitesList()));
     return changed(
@@ -137,17 +122,41 @@ final class NamespaceAdministration {
     return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
   }
 
-  /// Limits what the namespace may hold.
-  NamespaceReply limit(SetQuotaRequest request) {
-    Namespace.Quota quota = new Namespace.Quota(request.getBytes(), request.getInodes());
-    return changed(request.getId(), caller -> new SetQuota(caller, request.getNamespace(), quota));
-  }
-
-  /// Says which files the metadata group keeps itself.
-  NamespaceReply keep(SetInlineRequest request) {
+  NamespaceReply update(UpdateNamespaceRequest request, Electorate liveness) {
     return changed(
         request.getId(),
-        caller -> new SetInline(caller, request.getNamespace(), request.getBytes()));
+        caller ->
+            new UpdateNamespace(
+                caller, request.getNamespacesList(), decode(request.getPatch()), liveness));
+  }
+
+  private static NamespaceUpdate decode(NamespacePatch patch) {
+    return new NamespaceUpdate(
+        field(patch.hasReplicas(), patch.getReplicas()),
+        field(patch.hasMinReplicas(), patch.getMinReplicas()),
+        field(patch.hasSites(), new SiteCopies(patch.getSites().getNamesList())),
+        field(!patch.getErasureCoding().isEmpty(), patch.getErasureCoding())
+            .map(NamespaceAdministration::erasureCoding),
+        field(patch.hasErasureCodingAfterSeconds(), patch.getErasureCodingAfterSeconds())
+            .map(seconds -> Duration.ofSeconds(Translation.size(seconds))),
+        field(patch.hasCompression(), patch.getCompression())
+            .map(NamespaceAdministration::compression),
+        field(patch.hasInlineThreshold(), patch.getInlineThreshold()),
+        field(patch.hasTrashSeconds(), Duration.ofSeconds(patch.getTrashSeconds())),
+        field(patch.hasQuotaBytes(), patch.getQuotaBytes()),
+        field(patch.hasQuotaInodes(), patch.getQuotaInodes()),
+        field(patch.hasLeaderSite(), patch.getLeaderSite()),
+        field(patch.hasVoters(), patch.getVoters().getNamesList()),
+        patch.hasErasureCoding() && patch.getErasureCoding().isEmpty());
+  }
+
+  private static <T> Optional<T> field(boolean present, T value) {
+    return present ? Optional.of(value) : Optional.empty();
+  }
+
+  private static Coding erasureCoding(String scheme) {
+    return Coding.parse(scheme)
+        .orElseThrow(() -> Translation.invalid("invalid erasure coding scheme"));
   }
 
   /// Gives a role; the only change that takes no administrator.
@@ -160,54 +169,6 @@ final class NamespaceAdministration {
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
-  }
-
-  /// Says where the metadata is led.
-  NamespaceReply settle(SetHomeRequest request) {
-    return changed(
-        request.getId(), caller -> new SetHome(caller, request.getNamespace(), request.getSite()));
-  }
-
-  /// Says where contents lie.
-  NamespaceReply move(SetSitesRequest request) {
-    SiteCopies sites = new SiteCopies(request.getSitesList());
-    return changed(
-        request.getId(),
-        caller -> new SetSites(caller, request.getNamespacesList(), sites, request.getMinCopies()));
-  }
-
-  NamespaceReply raiseReplicas(RaiseReplicasRequest request) {
-    return changed(
-        request.getId(),
-        caller ->
-            new RaiseReplicas(
-                caller,
-                request.getNamespacesList(),
-                request.getReplicas(),
-                request.getMinReplicas()));
-  }
-
-  /// Says which servers vote in its group.
-  NamespaceReply seat(SetVotersRequest request, Electorate seen) {
-    return changed(
-        request.getId(),
-        caller -> new SetVoters(caller, request.getNamespace(), request.getVotersList(), seen));
-  }
-
-  /// Says how clients compress what they write.
-  NamespaceReply compress(SetCompressionRequest request) {
-    return changed(
-        request.getId(),
-        caller ->
-            new SetCompression(
-                caller, request.getNamespace(), compression(request.getCompression())));
-  }
-
-  /// Says whether old contents lie in fragments.
-  NamespaceReply code(SetCodingRequest request) {
-    Optional<Namespace.CodingRule> rule =
-        request.hasCoding() ? Optional.of(rule(request.getCoding())) : Optional.empty();
-    return changed(request.getId(), caller -> new SetCoding(caller, request.getNamespace(), rule));
   }
 
   /// Starts or stops recoding, as the leader of the namespace's own group.
@@ -224,20 +185,6 @@ final class NamespaceAdministration {
     return RecodeReply.newBuilder().setBytes(bytes).build();
   }
 
-  private static Namespace.CodingRule rule(CodingInfo coding) {
-    try {
-      return new Namespace.CodingRule(
-          new Coding(coding.getData(), coding.getParity()),
-          Translation.size(coding.getAfterSeconds()));
-    } catch (IllegalArgumentException e) {
-      throw Translation.invalid(
-          "no coding has %s fragments of data and %s of parity"
-              .formatted(
-                  Integer.toUnsignedString(coding.getData()),
-                  Integer.toUnsignedString(coding.getParity())));
-    }
-  }
-
   private static Compression compression(int number) {
     return Compression.ofNumber(number)
         .orElseThrow(
@@ -245,13 +192,6 @@ final class NamespaceAdministration {
                 new Failure(
                     ErrorCode.INVALID_ARGUMENT,
                     "this server knows no compression " + Integer.toUnsignedString(number)));
-  }
-
-  /// Says how long what is removed can be brought back.
-  NamespaceReply keepRemoved(SetTrashRequest request) {
-    return changed(
-        request.getId(),
-        caller -> new SetTrash(caller, request.getNamespace(), request.getSeconds()));
   }
 
   private NamespaceReply changed(RequestId id, Function<Caller, Command> command) {

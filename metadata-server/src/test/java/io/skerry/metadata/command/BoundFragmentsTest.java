@@ -15,6 +15,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
@@ -51,11 +52,17 @@ class BoundFragmentsTest {
   }
 
   private void code(Optional<Coding> coding) throws RejectedException {
-    run(new SetCoding(Scene.ADMIN, "demo", coding.map(it -> new Namespace.CodingRule(it, 60))));
+    run(
+        NamespaceUpdates.coding(
+            Scene.ADMIN, "demo", coding.map(it -> new Namespace.CodingRule(it, 60))));
   }
 
   private void move(String name, String sites) throws RejectedException {
-    run(new SetSites(Scene.ADMIN, List.of(name), SiteCopies.parse(sites), 1));
+    run(
+        NamespaceUpdates.of(
+            Scene.ADMIN,
+            name,
+            NamespaceUpdate.builder().sites(SiteCopies.parse(sites)).minReplicas(1)));
   }
 
   private List<Integer> chosen(SiteCopies sites, long seed) {

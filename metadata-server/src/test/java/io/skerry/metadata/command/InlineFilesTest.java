@@ -97,7 +97,7 @@ class InlineFilesTest {
 
   @Test
   void aBlockThatWasCompressedIsKeptAsItComes() throws RejectedException {
-    scene.done(new SetInline(Scene.ADMIN, "demo", 65_536));
+    scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
     Inode file = scene.file(ALICE, "f", 0644);
     scene.done(scene.commit(ALICE, session, file, compressed(4_096, 300)));
     assertEquals(300, open("f", 0).inline().getFirst().sealed().length);
@@ -236,9 +236,11 @@ class InlineFilesTest {
 
   @Test
   void onlyAdministratorsSetThePolicyWithinItsBounds() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetInline(ALICE, "demo", 0));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new SetInline(Scene.ADMIN, "demo", 65_537));
-    scene.done(new SetInline(Scene.ADMIN, "demo", 65_536));
-    assertEquals(NAMESPACE, scene.done(new SetInline(Scene.ADMIN, "demo", 0)).ids().getFirst());
+    scene.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.inline(ALICE, "demo", 0));
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT, NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_537));
+    scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
+    assertEquals(
+        NAMESPACE, scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 0)).ids().getFirst());
   }
 }

@@ -15,6 +15,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Map;
@@ -191,9 +192,13 @@ class PeerCommandsTest {
         ADMIN, name, "", "", 0, new Namespace.Policy(0, 0, 0, 0), Scene.KEY, seen);
   }
 
-  private static SetVoters voters(String... names) {
+  private static UpdateNamespace voters(String... names) {
     List<String> up = List.of("m1", "m2", "m3", "m4");
-    return new SetVoters(ADMIN, "lake", List.of(names), new Electorate(up, up));
+    return new UpdateNamespace(
+        ADMIN,
+        List.of("lake"),
+        NamespaceUpdate.builder().voters(List.of(names)).build(),
+        new Electorate(up, up));
   }
 
   @Test
@@ -228,9 +233,11 @@ class PeerCommandsTest {
     Peer silent = new Peer("m2", new Node.Place("", ""), "h:9402", "h:9502", Peer.State.SERVING);
     done(new SeedPeers(List.of(peer(1), silent)));
     done(withOwnGroup("lake", "m1", "m2"));
-    SetHome home = new SetHome(ADMIN, "lake", "b");
+    UpdateNamespace home =
+        NamespaceUpdates.of(ADMIN, "lake", NamespaceUpdate.builder().leaderSite("b"));
     assertTrue(
-        rejected(ErrorCode.INVALID_ARGUMENT, home).endsWith("a, one that m2 has not told yet"));
+        rejected(ErrorCode.INVALID_ARGUMENT, home)
+            .endsWith("a, unknown (m2 has not reported yet)"));
     done(new RegisterPeer("m2", new Node.Place("b", "r1"), "h:9402", "h:9502", false));
     done(home);
   }

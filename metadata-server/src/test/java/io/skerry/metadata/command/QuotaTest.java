@@ -22,7 +22,7 @@ class QuotaTest {
   private final long session = scene.session(ALICE);
 
   private void limit(long bytes, long inodes) {
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(bytes, inodes)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(bytes, inodes)));
   }
 
   private CommitFile write(Inode file, long offset, int bytes) {
@@ -139,9 +139,10 @@ class QuotaTest {
   @Test
   void onlyAdministratorsLimitAndOnlyWhatExists() {
     Namespace.Quota quota = new Namespace.Quota(1, 1);
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetQuota(ALICE, "demo", quota));
-    scene.rejected(ErrorCode.NOT_FOUND, new SetQuota(ADMIN, "nowhere", quota));
+    scene.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.quota(ALICE, "demo", quota));
+    scene.rejected(ErrorCode.NOT_FOUND, NamespaceUpdates.quota(ADMIN, "nowhere", quota));
     scene.rejected(
-        ErrorCode.INVALID_ARGUMENT, new SetQuota(ADMIN, "demo", new Namespace.Quota(-1, 0)));
+        ErrorCode.INVALID_ARGUMENT,
+        NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(-1, 0)));
   }
 }

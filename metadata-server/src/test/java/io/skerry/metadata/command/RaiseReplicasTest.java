@@ -8,6 +8,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +34,11 @@ class RaiseReplicasTest {
   }
 
   private void raise(int replicas, int quorum, String... names) throws RejectedException {
-    var _ = new RaiseReplicas(Scene.ADMIN, List.of(names), replicas, quorum).decide(state);
+    NamespaceUpdate.Builder update = NamespaceUpdate.builder().replicas(replicas);
+    if (quorum != 0) {
+      update.minReplicas(quorum);
+    }
+    var _ = NamespaceUpdates.of(Scene.ADMIN, String.join(",", names), update).decide(state);
   }
 
   private static void assertRefused(String reason, Executable command) {
@@ -67,7 +72,9 @@ class RaiseReplicasTest {
     assertRefused("1 to 9", () -> raise(0, 0, "demo"));
     assertThrows(
         RejectedException.class,
-        () -> new RaiseReplicas(Scene.ALICE, List.of("demo"), 2, 0).decide(state));
+        () ->
+            NamespaceUpdates.of(Scene.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
+                .decide(state));
     raise(2, 0, "demo");
     assertRefused("cannot be lowered", () -> raise(1, 0, "demo"));
     state.put(demo().withSites(SiteCopies.parse("a=2"), 2));

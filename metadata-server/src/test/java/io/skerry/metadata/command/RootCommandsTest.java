@@ -25,6 +25,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
@@ -259,10 +260,16 @@ class RootCommandsTest {
   @Test
   void compressionIsAPolicyThatAdministratorsChange() {
     done(namespace("one"));
-    rejected(ErrorCode.NOT_PERMITTED, new SetCompression(Scene.ALICE, "one", Compression.ZSTD));
-    rejected(ErrorCode.NOT_FOUND, new SetCompression(ADMIN, "two", Compression.ZSTD));
+    rejected(
+        ErrorCode.NOT_PERMITTED,
+        NamespaceUpdates.of(
+            Scene.ALICE, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+    rejected(
+        ErrorCode.NOT_FOUND,
+        NamespaceUpdates.of(ADMIN, "two", NamespaceUpdate.builder().compression(Compression.ZSTD)));
     long before = mapVersion();
-    done(new SetCompression(ADMIN, "one", Compression.ZSTD));
+    done(
+        NamespaceUpdates.of(ADMIN, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
     assertEquals(Compression.ZSTD, root.all(Namespace.class).get(0).policy().compression());
     assertEquals(before + 1, mapVersion());
   }

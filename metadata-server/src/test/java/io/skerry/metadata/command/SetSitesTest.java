@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,7 +18,8 @@ class SetSitesTest {
   private static final SiteCopies THERE = SiteCopies.parse("b=2");
 
   private final Overlay state = new Overlay(new Scene().store());
-  private final SetSites move = new SetSites(Scene.ADMIN, List.of("demo"), THERE, 0);
+  private final UpdateNamespace move =
+      NamespaceUpdates.of(Scene.ADMIN, "demo", NamespaceUpdate.builder().sites(THERE));
 
   @BeforeEach
   void bind() {

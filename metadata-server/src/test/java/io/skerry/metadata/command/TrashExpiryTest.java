@@ -47,7 +47,7 @@ class TrashExpiryTest {
   void whomADirectoryRefusesCostsNobodyHisTrash() {
     scene.directory(ALICE, "q", 0755);
     scene.done(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 3)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
     trash.remove(ALICE, "a");
     refuse("q/d");
     assertEquals(0, wanted());
@@ -55,7 +55,7 @@ class TrashExpiryTest {
 
   @Test
   void expiryByAgeDoesNotForgetWhoWantsRoom() {
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 2)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
     trash.remove(ALICE, "a");
     refuse("d");
     scene.done(new ExpireTrash(scene.tick(), NAMESPACE, 1, 500));

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 record TrashScene(Scene scene) {
   /// How long what is removed can be brought back.
   void keep(long seconds) {
-    scene.done(new SetTrash(ADMIN, "demo", seconds));
+    scene.done(NamespaceUpdates.trash(ADMIN, "demo", seconds));
   }
 
   /// Removes a file or tree and answers its number in the trash.

@@ -208,7 +208,7 @@ class TrashTest {
 
   @Test
   void aFullNamespaceIsRelievedByEmptyingItsTrash() {
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 3)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
     scene.file(ALICE, "a", 0644);
     scene.file(ALICE, "b", 0644);
     long number = trash.remove(ALICE, "a");
@@ -226,7 +226,7 @@ class TrashTest {
   @Test
   void aRefusalForWantOfRoomIsNotedUntilTheTrashMakesSome() {
     long session = scene.session(ALICE);
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 2)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
     scene.file(ALICE, "a", 0644);
     MakeDirectory more = new MakeDirectory(scene.tick(), ALICE, at("d"), Mode.of(0755));
     scene.submit(new Submission(ALICE, Optional.of(new RequestKey(session, 1, 1)), more));
@@ -362,10 +362,11 @@ class TrashTest {
 
   @Test
   void onlyAdministratorsSayHowLongThingsAreKept() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetTrash(ALICE, "demo", 5));
-    scene.rejected(ErrorCode.NOT_FOUND, new SetTrash(ADMIN, "nowhere", 5));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new SetTrash(ADMIN, "demo", -1));
+    scene.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.trash(ALICE, "demo", 5));
+    scene.rejected(ErrorCode.NOT_FOUND, NamespaceUpdates.trash(ADMIN, "nowhere", 5));
+    scene.rejected(ErrorCode.INVALID_ARGUMENT, NamespaceUpdates.trash(ADMIN, "demo", -1));
     scene.rejected(
-        ErrorCode.INVALID_ARGUMENT, new SetTrash(ADMIN, "demo", SetTrash.SECONDS_MAX + 1));
+        ErrorCode.INVALID_ARGUMENT,
+        NamespaceUpdates.trash(ADMIN, "demo", UpdateNamespace.TRASH_SECONDS_MAX + 1));
   }
 }

@@ -8,9 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.DeleteTree;
 import io.skerry.metadata.command.EmptyTrash;
+import io.skerry.metadata.command.NamespaceUpdates;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SetQuota;
-import io.skerry.metadata.command.SetTrash;
 import io.skerry.metadata.model.Namespace;
 import java.time.Instant;
 import java.util.List;
@@ -27,7 +26,7 @@ class NamespaceWorkTest {
 
   @BeforeEach
   void remove() {
-    scene.done(new SetTrash(ADMIN, "demo", HOUR));
+    scene.done(NamespaceUpdates.trash(ADMIN, "demo", HOUR));
     scene.file(ALICE, "a", 0644);
     removedNanos = scene.tick();
     number = scene.done(new DeleteTree(removedNanos, ALICE, at("a"))).ids().get(1);
@@ -50,7 +49,7 @@ class NamespaceWorkTest {
 
   @Test
   void aFullQuotaIsNamedAsLongAsTheTrashCanMakeRoom() {
-    scene.done(new SetQuota(ADMIN, "demo", new Namespace.Quota(0, 1)));
+    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 1)));
     assertEquals(
         List.of("/demo is short of quota: the oldest things leave its trash before their time"),
         saidAfter(0));

@@ -15,12 +15,12 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.ChunkDemand;
 import io.skerry.metadata.command.CloneRange;
 import io.skerry.metadata.command.CodedChunks;
+import io.skerry.metadata.command.NamespaceUpdates;
 import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.NoteRecoding;
 import io.skerry.metadata.command.Recoding;
 import io.skerry.metadata.command.ReplaceExtents;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SetCoding;
 import io.skerry.metadata.command.SplitExtent;
 import io.skerry.metadata.command.StartRecoding;
 import io.skerry.metadata.command.StopRecoding;
@@ -245,7 +245,8 @@ class RecodingTest {
   }
 
   private void want(Coding coding) {
-    scene.done(new SetCoding(ADMIN, "demo", Optional.of(new Namespace.CodingRule(coding, 60))));
+    scene.done(
+        NamespaceUpdates.coding(ADMIN, "demo", Optional.of(new Namespace.CodingRule(coding, 60))));
   }
 
   private void start() {

@@ -28,8 +28,8 @@ final class RandomMessages {
           "skerry.rpc.v1.FileRef.handle", List.of(ByteString.EMPTY),
           "skerry.rpc.v1.CommitFileRequest.namespace", List.of("demo"),
           "skerry.rpc.v1.AllocateChunksRequest.namespace", List.of("demo"),
-          "skerry.rpc.v1.SetQuotaRequest.bytes", List.of(0L), // or nothing could be made any more
-          "skerry.rpc.v1.SetQuotaRequest.inodes", List.of(0L));
+          "skerry.rpc.v1.NamespacePatch.quota_bytes", List.of(0L), // a quota would block writes
+          "skerry.rpc.v1.NamespacePatch.quota_inodes", List.of(0L));
 
   private final Random random;
   private final Map<String, List<?>> right = new HashMap<>(RIGHT);

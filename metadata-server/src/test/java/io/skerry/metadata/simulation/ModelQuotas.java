@@ -6,10 +6,10 @@ import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.NamespaceUpdates;
 import io.skerry.metadata.command.Rename;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.SetDirectoryQuota;
-import io.skerry.metadata.command.SetQuota;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
@@ -29,7 +29,8 @@ final class ModelQuotas {
   static void change(Random random, ModelSessions model, Consumer<Command> service) {
     if (random.nextInt(model.full ? 2 : 100) == 0) {
       model.full = !model.full;
-      service.accept(new SetQuota(Scene.ADMIN, "demo", new Namespace.Quota(0, model.full ? 1 : 0)));
+      service.accept(
+          NamespaceUpdates.quota(Scene.ADMIN, "demo", new Namespace.Quota(0, model.full ? 1 : 0)));
     }
   }
 

@@ -10,10 +10,10 @@ import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.LockWish;
 import io.skerry.metadata.command.MakeLink;
 import io.skerry.metadata.command.NamespaceCommand;
+import io.skerry.metadata.command.NamespaceUpdates;
 import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.SetDirectoryQuota;
-import io.skerry.metadata.command.SetQuota;
 import io.skerry.metadata.command.TakeLock;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DirectoryQuota;
@@ -160,7 +160,7 @@ final class SimulatedLimits {
   }
 
   private static Command ofNamespace(Quota quota) {
-    return new SetQuota(Scene.ADMIN, "demo", quota);
+    return NamespaceUpdates.quota(Scene.ADMIN, "demo", quota);
   }
 
   /// A file gets the last name that it may have, and not one more. The others are only counted for

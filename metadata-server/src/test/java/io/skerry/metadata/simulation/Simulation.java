@@ -12,11 +12,11 @@ import io.skerry.metadata.command.ConfirmTasks;
 import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.ExpireTrash;
 import io.skerry.metadata.command.NamespaceCommand;
+import io.skerry.metadata.command.NamespaceUpdates;
 import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.command.PurgeStep;
 import io.skerry.metadata.command.RequestKey;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SetTrash;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.command.TrimFeed;
 import io.skerry.metadata.model.Detached;
@@ -120,7 +120,7 @@ final class Simulation {
   /// What is removed can be brought back from now on, or not.
   private void keepTrash(boolean kept) {
     model.trash.kept = kept;
-    scene.done(new SetTrash(Scene.ADMIN, "demo", kept ? 60 : 0));
+    scene.done(NamespaceUpdates.trash(Scene.ADMIN, "demo", kept ? 60 : 0));
   }
 
   Tally tally() {

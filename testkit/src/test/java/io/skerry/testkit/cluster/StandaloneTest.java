@@ -98,7 +98,7 @@ class StandaloneTest {
 
   private void grow(Skerry admin) throws IOException {
     assertTrue(
-        cli().run(List.of("namespace", "replicas", "data", "3")).err().contains("add nodes"));
+        cli().run(List.of("namespace", "set", "data", "replicas=3")).err().contains("add nodes"));
     for (String name : List.of("s2", "s3", "m2", "m3")) {
       join(name);
     }
@@ -111,7 +111,7 @@ class StandaloneTest {
                     .allMatch(it -> it.members().size() == 3));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(() -> cli().succeed("namespace", "replicas", "data", "3"));
+        .untilAsserted(() -> cli().succeed("namespace", "set", "data", "replicas=3"));
     Contents.write(admin.files(), "/data/during", content(FILES));
   }
 

@@ -62,6 +62,31 @@ class ShowCommandsTest {
   }
 
   @Test
+  void namespaceSettingsRoundTripAndChangeAtomically() throws IOException {
+    text("namespace create tuned");
+    String defaults = settings("tuned");
+    String changed =
+        "replicas=3 min-replicas=1 sites=anywhere erasure-coding=rs-6-3 erasure-coding-after=90m"
+            + " compression=none inline-threshold=1025 trash=7d quota-bytes=1536M quota-inodes=99"
+            + " leader-site=none voters=default";
+    assertEquals("/tuned: " + changed, text("namespace set tuned " + changed));
+    assertEquals(changed, settings("tuned"));
+
+    List<String> invalid = List.of("namespace", "set", "tuned", "trash=1d", "inline-threshold=1M");
+    assertTrue(cli.run(invalid).err().contains("inline-threshold must be"));
+    assertEquals(changed, settings("tuned"));
+
+    assertEquals(json("namespace set tuned " + defaults), json("namespace show tuned"));
+    assertEquals(defaults, settings("tuned"));
+  }
+
+  /// Returns the settings that `namespace show` prints, as arguments of `namespace set`.
+  private String settings(String namespace) throws IOException {
+    String shown = text("namespace show " + namespace).split("settings:", 2)[1];
+    return shown.strip().replace(": ", "=").replaceAll("\\s+", " ");
+  }
+
+  @Test
   void aNamespaceAndItsKey() throws IOException {
     assertEquals(json("namespace create shown"), json("namespace show shown"));
     Files.writeString(cli.home().resolve("file"), "content");

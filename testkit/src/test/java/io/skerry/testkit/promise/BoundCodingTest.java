@@ -11,6 +11,7 @@ import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -50,11 +51,26 @@ class BoundCodingTest {
         Skerry admin = cluster.connect("admin")) {
       ClusterAdmin calls = admin.cluster();
       calls.createNamespace(NamespaceSpec.of("here").withSites(SiteCopies.parse("a=1,b=1,c=1")));
-      calls.setCoding("demo", CODING, Duration.ofSeconds(1)); // its stripes lie at d, too
-      calls.setCoding("here", new Coding(4, 2), Duration.ofDays(1));
+      calls.updateNamespace(
+          "demo",
+          NamespaceUpdate.builder()
+              .erasureCoding(CODING)
+              .erasureCodingAfter(Duration.ofSeconds(1))
+              .build()); // its stripes lie at d, too
+      calls.updateNamespace(
+          "here",
+          NamespaceUpdate.builder()
+              .erasureCoding(new Coding(4, 2))
+              .erasureCodingAfter(Duration.ofDays(1))
+              .build());
       String problems = calls.health().problems().toString();
       assertTrue(problems.contains("at a=2,b=2,c=2; a=1,b=1,c=1 are up"), problems);
-      calls.setCoding("here", CODING, Duration.ofSeconds(1));
+      calls.updateNamespace(
+          "here",
+          NamespaceUpdate.builder()
+              .erasureCoding(CODING)
+              .erasureCodingAfter(Duration.ofSeconds(1))
+              .build());
       for (int i = 0; i < FILES; i++) {
         Contents.write(admin.files(), "/here/f" + i, content(i));
       }
@@ -63,7 +79,9 @@ class BoundCodingTest {
 
       cluster.kill("s1");
       readAll(admin);
-      calls.setSites(List.of("here"), SiteCopies.parse("b=1,c=1,d=1"), 0);
+      calls.updateNamespace(
+          List.of("here"),
+          NamespaceUpdate.builder().sites(SiteCopies.parse("b=1,c=1,d=1")).build());
       awaitMebibytes(cluster, 2, List.of(SHARE, SHARE, SHARE));
       cluster.restart("s1");
       awaitMebibytes(cluster, 1, List.of(0L, SHARE, SHARE, SHARE));
@@ -75,21 +93,26 @@ class BoundCodingTest {
       throws IOException {
     ClusterAdmin calls = admin.cluster();
     long all = stripes(calls);
-    calls.keepCopies("here");
-    calls.keepCopies("demo");
+    calls.updateNamespace("here", NamespaceUpdate.builder().disableErasureCoding().build());
+    calls.updateNamespace("demo", NamespaceUpdate.builder().disableErasureCoding().build());
     await().atMost(PATIENCE).until(() -> stripes(calls) < all);
     cluster.kill("s2");
     readAll(admin);
     cluster.restart("s2");
     SiteCopies small = SiteCopies.parse("d=1");
-    assertThrows(SkerryException.class, () -> calls.setSites(List.of("here"), small, 1));
+    assertThrows(
+        SkerryException.class,
+        () ->
+            calls.updateNamespace(
+                List.of("here"), NamespaceUpdate.builder().sites(small).minReplicas(1).build()));
 
     for (int i = 0; i < FILES; i++) {
       admin.files().delete("/here/f" + i);
     }
     await().atMost(PATIENCE).until(() -> stripes(calls) == 0);
     awaitMebibytes(cluster, 1, List.of(0L, 0L, 0L, 0L));
-    calls.setSites(List.of("here"), small, 1);
+    calls.updateNamespace(
+        List.of("here"), NamespaceUpdate.builder().sites(small).minReplicas(1).build());
     await()
         .atMost(PATIENCE)
         .untilAsserted(() -> assertEquals(List.of(), calls.health().problems()));

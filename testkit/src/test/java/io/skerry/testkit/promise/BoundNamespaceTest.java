@@ -10,6 +10,7 @@ import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteCopies;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -73,12 +74,24 @@ class BoundNamespaceTest {
     ClusterAdmin calls = admin.cluster();
     SiteCopies one = SiteCopies.parse("b=1");
     calls.createNamespace(NamespaceSpec.of("twin").withSites(SiteCopies.parse("a=2")));
-    assertRefused("here,twin", () -> calls.setSites(List.of("here"), one, 1));
-    assertRefused("2 of 1 copies", () -> calls.setSites(List.of("here", "twin"), one, 0));
-    assertRefused("anywhere", () -> calls.setSites(List.of("demo"), one, 1));
+    assertRefused(
+        "here,twin",
+        () ->
+            calls.updateNamespace(
+                List.of("here"), NamespaceUpdate.builder().sites(one).minReplicas(1).build()));
+    assertRefused(
+        "2 of 1 replicas",
+        () ->
+            calls.updateNamespace(
+                List.of("here", "twin"), NamespaceUpdate.builder().sites(one).build()));
+    assertRefused(
+        "anywhere",
+        () ->
+            calls.updateNamespace(
+                List.of("demo"), NamespaceUpdate.builder().sites(one).minReplicas(1).build()));
 
     CliRun.of(cluster, directory.resolve("home"), List.of("admin"))
-        .succeed("namespace", "sites", "here,twin", "b=2");
+        .succeed("namespace", "set", "here,twin", "sites=b=2");
 
     awaitHeld(cluster, Map.of("s2", bytes, "s4", bytes, "s5", 0L));
     assertTrue(
@@ -99,7 +112,11 @@ class BoundNamespaceTest {
     NamespaceSpec other = NamespaceSpec.of("other").withSites(SiteCopies.parse("a=1,b=2"));
     assertRefused("Site b has 1 storage nodes", () -> admin.createNamespace(other));
     assertRefused("3 copies together", () -> admin.createNamespace(other.withCopies(2, 1)));
-    assertRefused("with the metadata", () -> admin.setInline("here", 4_096));
+    assertRefused(
+        "with the metadata",
+        () ->
+            admin.updateNamespace(
+                "here", NamespaceUpdate.builder().inlineThreshold(4_096).build()));
     assertRefused("add a node at a", () -> admin.drainNode("s1"));
   }
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CutNetwork;
@@ -39,7 +40,14 @@ final class BrokenLineTest {
       int next = (SERVERS.indexOf(root) + 1) % SERVERS.size();
       String home = SERVERS.get(next);
       String bridge = SERVERS.get((next + 1) % SERVERS.size());
-      var _ = admin.cluster().setHomeSite("demo", String.valueOf((char) ('a' + next)));
+      var _ =
+          admin
+              .cluster()
+              .updateNamespace(
+                  "demo",
+                  NamespaceUpdate.builder()
+                      .leaderSite(String.valueOf((char) ('a' + next)))
+                      .build());
       await().atMost(PATIENCE).until(() -> cluster.awaitLeader(1).equals(home));
 
       network.cutLines((caller, called) -> !caller.equals(bridge) && !called.equals(bridge));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.nio.file.Path;
@@ -36,10 +37,21 @@ class HomeSiteTest {
       String site = String.valueOf((char) ('a' + home.charAt(1) - '1'));
 
       SkerryException refused =
-          assertThrows(SkerryException.class, () -> admin.cluster().setHomeSite("demo", "nowhere"));
+          assertThrows(
+              SkerryException.class,
+              () ->
+                  admin
+                      .cluster()
+                      .updateNamespace(
+                          "demo", NamespaceUpdate.builder().leaderSite("nowhere").build()));
       assertEquals(ErrorCode.INVALID_ARGUMENT, refused.errorCode());
       assertTrue(String.valueOf(refused.getMessage()).contains("a, b, c"), refused::getMessage);
-      assertEquals(site, admin.cluster().setHomeSite("demo", site).homeSite());
+      assertEquals(
+          site,
+          admin
+              .cluster()
+              .updateNamespace("demo", NamespaceUpdate.builder().leaderSite(site).build())
+              .homeSite());
       await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals(home));
 
       cluster.kill(home);

@@ -13,6 +13,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
 import java.io.IOException;
@@ -41,7 +42,10 @@ class P10QuotaTest {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       admin.cluster().createNamespace(NamespaceSpec.of("full").withOwner("alice"));
-      admin.cluster().setQuota("full", QUOTA, 0);
+      admin
+          .cluster()
+          .updateNamespace(
+              "full", NamespaceUpdate.builder().quotaBytes(QUOTA).quotaInodes(0).build());
       Contents.write(alice.files(), "/full/first", Contents.of(0, FILE_BYTES));
 
       try (ExecutorService pool = Executors.newFixedThreadPool(WRITERS)) {
@@ -68,9 +72,13 @@ class P10QuotaTest {
           .atMost(PATIENCE)
           .until(() -> alice.files().space("full").contentBytes() == QUOTA - FILE_BYTES);
       Contents.write(alice.files(), "/full/again", Contents.of(2, FILE_BYTES));
-      admin.cluster().setQuota("full", 0, 1);
+      admin
+          .cluster()
+          .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(1).build());
       assertRefused(() -> alice.files().makeDirectory("/full/directory", 0755));
-      admin.cluster().setQuota("full", 0, 0);
+      admin
+          .cluster()
+          .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(0).build());
       aDirectoryIsHeldToItsShare(alice.files(), admin.files());
     }
   }

@@ -13,6 +13,7 @@ import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.fault.CliRun;
@@ -58,7 +59,7 @@ class P10TrashTest {
         Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       create(admin, "attic");
-      assertTrue(done("--as admin namespace trash attic 2h").contains("for 2h"));
+      assertTrue(done("--as admin namespace set attic trash=2h").contains("trash=2h"));
       files.makeDirectories("/attic/photos/2024", 0755);
       Contents.write(files, "/attic/photos/2024/a", Contents.of(1, LENGTH));
 
@@ -101,8 +102,13 @@ class P10TrashTest {
         Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       create(admin, "brim");
-      admin.cluster().setTrash("brim", Duration.ofDays(1));
-      admin.cluster().setQuota("brim", 3L * LENGTH, 0);
+      admin
+          .cluster()
+          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+      admin
+          .cluster()
+          .updateNamespace(
+              "brim", NamespaceUpdate.builder().quotaBytes(3L * LENGTH).quotaInodes(0).build());
       Contents.write(files, "/brim/a", Contents.of(1, 2 * LENGTH));
       files.delete("/brim/a");
 
@@ -117,7 +123,9 @@ class P10TrashTest {
 
       files.delete("/brim/c");
       assertTrue(files.trash().list("/brim").iterator().hasNext());
-      admin.cluster().setTrash("brim", Duration.ofSeconds(1));
+      admin
+          .cluster()
+          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofSeconds(1)).build());
       await().atMost(PATIENCE).until(() -> !files.trash().list("/brim").iterator().hasNext());
       await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
     }
@@ -129,18 +137,23 @@ class P10TrashTest {
     try (Skerry admin = cluster.connect("admin")) {
       FileSystem files = admin.files();
       create(admin, "paused");
-      admin.cluster().setTrash("paused", Duration.ofDays(1));
+      admin
+          .cluster()
+          .updateNamespace("paused", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
       for (int i = 0; i < 100; i++) {
         files.makeDirectory("/paused/d", 0755);
         files.removeDirectory("/paused/d");
       }
       done("job pause reclaim 10m");
       try {
-        admin.cluster().setQuota("paused", 0, 102);
+        admin
+            .cluster()
+            .updateNamespace(
+                "paused", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(102).build());
         await().atMost(PATIENCE).until(() -> trashed("/paused") < 100);
         await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
         String explained = done("explain namespace paused");
-        assertTrue(explained.contains("can be brought back for 1d"), explained);
+        assertTrue(explained.contains("trash: 1d"), explained);
         assertTrue(explained.contains("/paused is short of quota"), explained);
       } finally {
         done("job resume reclaim");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -61,7 +62,9 @@ class P1MetadataServersTest {
         cli.succeed("node", "voter", "m4");
         await().atMost(PATIENCE).until(() -> votersOf(admin).contains("m4"));
         assertEquals(List.of("m1", "m2", "m3", "m4"), votersOf(admin));
-        admin.cluster().setVoters("demo", List.of());
+        admin
+            .cluster()
+            .updateNamespace("demo", NamespaceUpdate.builder().voters(List.of()).build());
         MetadataJoins.bringBack(cluster, List.of(killed));
         replaceFounders(cluster, cli, admin, writers);
       }
@@ -80,7 +83,10 @@ class P1MetadataServersTest {
     writers.pause(Duration.ZERO);
     writers.awaitMore();
     cluster.pause("m4");
-    admin.cluster().setVoters("demo", List.of("m1", "m2", "m3", "m4"));
+    admin
+        .cluster()
+        .updateNamespace(
+            "demo", NamespaceUpdate.builder().voters(List.of("m1", "m2", "m3", "m4")).build());
     String changing = "skerry_group_voters_changing{group=\"1\"}";
     String leader =
         await()

@@ -50,14 +50,14 @@ class P1OwnGroupTest {
       awaitHealthy(admin);
       assertTrue(StatusPages.metric(cluster, "s3", "skerry_storage_chunks_fetched") > 0);
 
-      cli.succeed("namespace", "voters", "lake", "m2", "m3", "m4");
+      cli.succeed("namespace", "set", "lake", "voters=m2,m3,m4");
       await().atMost(PATIENCE).until(() -> voters(admin, GROUP), List.of("m2", "m3", "m4")::equals);
       awaitHealthy(admin);
       assertEquals(List.of("m1", "m2", "m3"), voters(admin, 1));
       assertTrue(cli.run(List.of("node", "remove", "m4")).err().contains("a voter of /lake"));
 
       // Who has no vote in group 0 leads here, and only with him is there a majority.
-      cli.succeed("namespace", "home", "lake", "far");
+      cli.succeed("namespace", "set", "lake", "leader-site=far");
       await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals("m4"));
       cluster.kill("m2");
       Contents.write(admin.files(), "/lake/second", CONTENT);
@@ -66,7 +66,7 @@ class P1OwnGroupTest {
       Contents.write(admin.files(), "/demo/goes-on", CONTENT);
 
       cluster.restart("m2");
-      cli.succeed("namespace", "voters", "lake", "default");
+      cli.succeed("namespace", "set", "lake", "voters=default");
       await().atMost(PATIENCE).until(() -> voters(admin, GROUP), List.of("m1", "m2", "m3")::equals);
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/lake/first"));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/lake/second"));

@@ -11,6 +11,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeEntry;
 import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
@@ -58,7 +59,14 @@ class P6CodingTest {
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
-      admin.cluster().setCoding("demo", new Coding(4, 2), Duration.ofSeconds(1));
+      admin
+          .cluster()
+          .updateNamespace(
+              "demo",
+              NamespaceUpdate.builder()
+                  .erasureCoding(new Coding(4, 2))
+                  .erasureCodingAfter(Duration.ofSeconds(1))
+                  .build());
       write(alice, "/demo/large", Contents.of(1, LARGE));
       write(alice, "/demo/text", Contents.shrinking(2, 5 << 20));
       write(alice, "/demo/small", Contents.of(3, 300_000));

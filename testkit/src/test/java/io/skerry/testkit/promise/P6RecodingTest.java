@@ -14,6 +14,7 @@ import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
 import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
@@ -57,7 +58,12 @@ class P6RecodingTest {
       ClusterAdmin calls = admin.cluster();
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
       calls.createNamespace(NamespaceSpec.of("old").withCopies(2, 2).withSizes(1 << 16, 64 << 20));
-      calls.setCoding("old", new Coding(3, 1), AGE);
+      calls.updateNamespace(
+          "old",
+          NamespaceUpdate.builder()
+              .erasureCoding(new Coding(3, 1))
+              .erasureCodingAfter(AGE)
+              .build());
       Contents.write(admin.files(), "/old/large", LARGE);
       Contents.write(admin.files(), "/old/text", TEXT);
       admin.files().cloneFile("/old/text", "/old/clone", 0600);
@@ -75,7 +81,7 @@ class P6RecodingTest {
         }
         assertArrayEquals(LARGE, read);
       }
-      calls.keepCopies("old");
+      calls.updateNamespace("old", NamespaceUpdate.builder().disableErasureCoding().build());
       cluster.kill("s1");
       assertEquals(LARGE.length + 2L * TEXT.length, calls.startRecoding("old"));
       await().atMost(PATIENCE).until(() -> old(calls).recodingBytes() == 0);
@@ -95,7 +101,9 @@ class P6RecodingTest {
   /// The order outlives the server that took it.
   private static void toAnotherCoding(LocalCluster cluster, ClusterAdmin calls, CliRun cli)
       throws IOException {
-    calls.setCoding("old", new Coding(2, 1), AGE);
+    calls.updateNamespace(
+        "old",
+        NamespaceUpdate.builder().erasureCoding(new Coding(2, 1)).erasureCodingAfter(AGE).build());
     String refusal = cli.run(List.of("--as", "alice", "namespace", "recode", "old")).err();
     assertTrue(refusal.contains("administrator"), refusal);
     cluster.pause("w1");

@@ -220,7 +220,7 @@ public final class ExplainCommand implements Callable<Integer> {
             namespace.minCopies(),
             namespace.metadataGroup()));
     if (namespace.trashSeconds() > 0) {
-      say("  " + NamespaceTrash.words(namespace));
+      say("  " + NamespaceSetting.TRASH.line(namespace));
     }
     activities(skerry, name);
     problems(skerry, "namespace " + name, true);
@@ -325,7 +325,8 @@ public final class ExplainCommand implements Callable<Integer> {
                 ? ", which keeps files of this size itself"
                 : ""));
     if (namespace.coding().isPresent()) {
-      say("  " + NamespaceCoding.words(namespace));
+      say("  " + NamespaceSetting.ERASURE_CODING.line(namespace));
+      say("  " + NamespaceSetting.ERASURE_CODING_AFTER.line(namespace));
     }
     activities(skerry, path.names().getFirst());
     String own = "namespace " + path.names().getFirst();

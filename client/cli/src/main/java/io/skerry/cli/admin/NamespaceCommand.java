@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /// Commands about namespaces.
 @Command(
     name = "namespace",
-    header = "List, create, show and limit namespaces.",
+    header = "List, create, show and configure namespaces.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry namespace list",

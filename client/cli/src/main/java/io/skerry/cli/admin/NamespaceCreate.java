@@ -1,12 +1,12 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.NamespaceStatus;
+import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteCopies;
 import java.io.IOException;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
-      "  skerry --as admin namespace create scratch --owner alice --copies 2 --min-copies 1",
+      "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
       "  skerry --as admin namespace create films --owner alice --compression none",
       "  skerry --as admin namespace create lake --owner alice --own-group",
       "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
@@ -40,31 +40,31 @@ public final class NamespaceCreate implements Callable<Integer> {
   private String mode = "0";
 
   @Option(
-      names = "--copies",
+      names = "--replicas",
       paramLabel = "N",
       description = "Replicas of every chunk (default: 3; on a standalone server 1).")
-  private int copies;
+  private Optional<String> replicas = Optional.empty();
 
-  @Option(names = "--min-copies", paramLabel = "N", description = "Copies a write waits for.")
-  private int minCopies;
+  @Option(names = "--min-replicas", paramLabel = "N", description = "Replicas a write waits for.")
+  private Optional<String> minReplicas = Optional.empty();
 
   @Option(
       names = "--sites",
       paramLabel = "SITE=N,...",
-      description = "Copies at each site, and none elsewhere (default: anywhere).")
+      description = "Replicas at each site, and none elsewhere (default: anywhere).")
   private Optional<String> sites = Optional.empty();
 
   @Option(
-      names = "--inline",
+      names = "--inline-threshold",
       paramLabel = "SIZE",
-      description = "Keep files up to this size with the metadata, like 4K; or none.")
-  private String inline = "";
+      description = "Keep files up to this size with the metadata, like 4K; or disabled.")
+  private Optional<String> inlineThreshold = Optional.empty();
 
   @Option(
       names = "--compression",
       paramLabel = "HOW",
       description = "Compress contents: zstd (default), or none.")
-  private String compression = "";
+  private Optional<String> compression = Optional.empty();
 
   @Option(names = "--own-group", description = "Make a metadata group for it alone, for ever.")
   private boolean ownGroup;
@@ -86,24 +86,25 @@ public final class NamespaceCreate implements Callable<Integer> {
     if (!mode.matches("[0-7]{1,4}")) {
       throw Failure.usage("invalid mode: \"" + mode + '"');
     }
+    NamespaceUpdate settings = settings();
     NamespaceSpec plain =
         NamespaceSpec.of(name.startsWith("/") ? name.substring(1) : name)
             .withOwner(owner)
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
-            .withCopies(copies, minCopies)
-            .withSites(sites())
+            .withCopies(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
+            .withSites(settings.sites().orElse(SiteCopies.ANYWHERE))
             .withOwnGroup(ownGroup);
-    NamespaceSpec sized =
-        inline.isEmpty() ? plain : plain.withInline(NamespaceInline.bytes(inline));
-    NamespaceSpec spec =
-        compression.isEmpty()
-            ? sized
-            : sized.withCompression(NamespaceCompression.parse(compression));
+    NamespaceSpec sized = settings.inlineThreshold().map(plain::withInline).orElse(plain);
+    NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
     return AsAdmin.run(
         shell,
         cluster -> {
-          boolean single = copies == 0 && minCopies <= 1 && sites.isEmpty() && singleNode(cluster);
+          boolean single =
+              replicas.isEmpty()
+                  && spec.minCopies() <= 1
+                  && spec.sites().anywhere()
+                  && singleNode(cluster);
           NamespaceStatus made = cluster.createNamespace(single ? spec.withCopies(1, 1) : spec);
           String words =
               "created /"
@@ -115,8 +116,14 @@ public final class NamespaceCreate implements Callable<Integer> {
         });
   }
 
-  private SiteCopies sites() {
-    return sites.map(SitesText::parse).orElse(SiteCopies.ANYWHERE);
+  private NamespaceUpdate settings() {
+    NamespaceUpdate.Builder settings = NamespaceUpdate.builder();
+    replicas.ifPresent(text -> NamespaceSetting.REPLICAS.parse(settings, text));
+    minReplicas.ifPresent(text -> NamespaceSetting.MIN_REPLICAS.parse(settings, text));
+    sites.ifPresent(text -> NamespaceSetting.SITES.parse(settings, text));
+    inlineThreshold.ifPresent(text -> NamespaceSetting.INLINE_THRESHOLD.parse(settings, text));
+    compression.ifPresent(text -> NamespaceSetting.COMPRESSION.parse(settings, text));
+    return settings.build();
   }
 
   /// Whether the cluster has exactly one metadata server and one storage node, up or down.

@@ -5,7 +5,6 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceStatus;
-import io.skerry.proto.types.Coding;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class NamespaceList implements Callable<Integer> {
       shell.terminal().line(Json.text(namespaces.stream().map(NamespaceList::json).toList()));
       return;
     }
-    Table table = new Table("NAMESPACE", "OWNER", "GROUP", "MODE", "COPIES", "METADATA GROUP");
+    Table table = new Table("NAMESPACE", "OWNER", "GROUP", "MODE", "REPLICAS", "METADATA GROUP");
     for (NamespaceStatus namespace : namespaces) {
       table.row(
           '/' + namespace.name(),
@@ -62,6 +61,10 @@ public final class NamespaceList implements Callable<Integer> {
   static Map<String, Object> json(NamespaceStatus namespace) {
     Map<String, Object> roles = new LinkedHashMap<>();
     namespace.roles().forEach((grantee, role) -> roles.put(grantee, role.toString()));
+    Map<String, Object> settings = new LinkedHashMap<>();
+    for (NamespaceSetting setting : NamespaceSetting.values()) {
+      settings.put(setting.key(), setting.format(namespace));
+    }
     return Json.object(
         "id",
         namespace.id(),
@@ -75,32 +78,12 @@ public final class NamespaceList implements Callable<Integer> {
         octal(namespace),
         "metadataGroup",
         namespace.metadataGroup(),
-        "copies",
-        namespace.copies(),
-        "minCopies",
-        namespace.minCopies(),
         "blockBytes",
         namespace.blockBytes(),
         "chunkBytes",
         namespace.chunkBytes(),
-        "inlineBytes",
-        namespace.inlineBytes(),
-        "quotaBytes",
-        namespace.quotaBytes(),
-        "quotaInodes",
-        namespace.quotaInodes(),
-        "trashSeconds",
-        namespace.trashSeconds(),
-        "compression",
-        namespace.compression().toString(),
-        "coding",
-        namespace.coding().map(Coding::toString).orElse("none"),
-        "codingAfterSeconds",
-        namespace.codingAfterSeconds(),
-        "homeSite",
-        namespace.homeSite(),
-        "sites",
-        namespace.sites().ofCopies(),
+        "settings",
+        settings,
         "roles",
         roles,
         "codedBytes",

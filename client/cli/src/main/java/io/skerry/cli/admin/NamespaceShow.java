@@ -8,6 +8,7 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceStatus;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
 /// Shows one namespace and what it survives.
 @Command(
     name = "show",
-    header = "Show a namespace's policy and what it survives.",
+    header = "Show the settings and fault tolerance of a namespace.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry namespace show demo", "  skerry namespace show --json demo"})
 public final class NamespaceShow implements Callable<Integer> {
@@ -44,33 +45,38 @@ public final class NamespaceShow implements Callable<Integer> {
       terminal.line(Json.text(NamespaceList.json(found)));
       return;
     }
-    int lost = found.minCopies() - 1;
+    List<String> voters =
+        cluster.describe().groups().stream()
+            .filter(it -> it.group() == found.metadataGroup())
+            .flatMap(it -> it.members().stream())
+            .sorted()
+            .toList();
     terminal.line("name:           " + found.name());
     terminal.line("owner:          " + found.owner() + ':' + found.group());
     terminal.line("mode:           " + NamespaceList.octal(found));
     terminal.line("roles:          " + NamespaceGrant.words(found));
-    terminal.line("copies:         " + found.copies() + ", a write waits for " + found.minCopies());
-    terminal.line("sites:          " + found.sites());
     terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
-    terminal.line("small files:    " + NamespaceInline.words(found));
-    terminal.line("compression:    " + found.compression());
-    terminal.line("old contents:   " + NamespaceCoding.words(found));
+    terminal.line(
+        "metadata group: "
+            + found.metadataGroup()
+            + ", current voters "
+            + String.join(",", voters));
     if (found.codedBytes() != 0) {
       String left = ", up to " + Quantity.ofBytes(found.recodingBytes()) + " left to recode";
       terminal.line(
-          "in fragments:   "
+          "erasure-coded:  "
               + Quantity.ofBytes(found.codedBytes())
               + (found.recodingBytes() == 0 ? "" : left));
     }
-    terminal.line("quota:          " + NamespaceQuota.words(found));
-    terminal.line("trash:          " + NamespaceTrash.words(found));
-    terminal.line(
-        "metadata group: " + NamespaceVoters.words(cluster.describe(), found.metadataGroup()));
-    terminal.line("home:           " + NamespaceHome.words(found));
+    int lost = found.minCopies() - 1;
     terminal.line(
         lost < 1
-            ? "survives:       nothing for certain: one copy is enough for a write here"
+            ? "survives:       no guarantee: writes are acknowledged with one replica"
             : "survives:       the loss of " + lost + (lost == 1 ? " node" : " nodes"));
+    terminal.line("settings:");
+    for (NamespaceSetting setting : NamespaceSetting.values()) {
+      terminal.line("  " + setting.line(found));
+    }
   }
 
   /// The namespace that a person names, with or without a slash.

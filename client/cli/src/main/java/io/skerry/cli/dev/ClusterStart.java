@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -129,7 +130,7 @@ public final class ClusterStart {
             .map(NamespaceStatus::name)
             .toList();
     if (!names.isEmpty()) {
-      admin.raiseReplicas(names, replicas, 0);
+      admin.updateNamespace(names, NamespaceUpdate.builder().replicas(replicas).build());
     }
     shell
         .terminal()

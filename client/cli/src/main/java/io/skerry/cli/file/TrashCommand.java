@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     header = "List what was removed, bring it back, or remove it for good.",
     description = {
       "Namespaces keep what is removed for as long as an administrator says: skerry namespace",
-      "trash. You see what you could remove yourself."
+      "set NAME trash=7d. You see what you could remove yourself."
     },
     footerHeading = "%nExamples:%n",
     footer = {

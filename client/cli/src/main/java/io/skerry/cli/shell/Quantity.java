@@ -1,5 +1,6 @@
 package io.skerry.cli.shell;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -39,8 +40,8 @@ public final class Quantity {
     int unit = plain.isEmpty() ? -1 : UNITS.indexOf(plain.charAt(plain.length() - 1));
     String digits = unit < 0 ? plain : plain.substring(0, plain.length() - 1);
     try {
-      double value = Double.parseDouble(digits) * Math.pow(UNIT, unit + 1.0);
-      if (value < 0 || value > Long.MAX_VALUE || Double.isNaN(value)) {
+      double value = new BigDecimal(digits).doubleValue() * Math.pow(UNIT, unit + 1.0);
+      if (value < 0 || value > Long.MAX_VALUE) {
         throw new NumberFormatException(digits);
       }
       return (long) value;

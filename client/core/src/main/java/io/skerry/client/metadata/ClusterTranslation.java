@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -112,6 +113,7 @@ final class ClusterTranslation {
         namespace.hasCoding() ? Optional.of(coding(namespace.getCoding())) : Optional.empty(),
         namespace.getCoding().getAfterSeconds(),
         namespace.getHomeSite(),
+        List.copyOf(namespace.getVotersList()),
         namespace.getCodedBytes(),
         namespace.getRecodingBytes(),
         new SiteCopies(namespace.getSitesList()),

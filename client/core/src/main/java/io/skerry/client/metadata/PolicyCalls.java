@@ -5,28 +5,20 @@ import io.skerry.client.NamespaceStatus;
 import io.skerry.client.SkerryException;
 import io.skerry.client.UpgradeStatus;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
-import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
+import io.skerry.proto.rpc.NameList;
 import io.skerry.proto.rpc.NamespaceInfo;
-import io.skerry.proto.rpc.RaiseReplicasRequest;
+import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RoleGrant;
-import io.skerry.proto.rpc.SetCodingRequest;
-import io.skerry.proto.rpc.SetCompressionRequest;
-import io.skerry.proto.rpc.SetHomeRequest;
-import io.skerry.proto.rpc.SetInlineRequest;
-import io.skerry.proto.rpc.SetQuotaRequest;
-import io.skerry.proto.rpc.SetSitesRequest;
-import io.skerry.proto.rpc.SetTrashRequest;
-import io.skerry.proto.rpc.SetVotersRequest;
+import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.NamespaceUpdate;
 import java.util.List;
-import java.util.Optional;
 
 /// Calls that make and list namespaces, and change their policies.
 public final class PolicyCalls {
@@ -68,108 +60,41 @@ public final class PolicyCalls {
             .getNamespace());
   }
 
-  public NamespaceStatus setVoters(String namespace, List<String> voters) throws SkerryException {
-    SetVotersRequest template =
-        SetVotersRequest.newBuilder().setNamespace(namespace).addAllVoters(voters).build();
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetVotersMethod(),
-                id -> template.toBuilder().setId(id).build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setSites(List<String> namespaces, SiteCopies sites, int minCopies)
+  public NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
       throws SkerryException {
-    SetSitesRequest template =
-        SetSitesRequest.newBuilder()
-            .addAllNamespaces(namespaces)
-            .addAllSites(sites.ofCopies())
-            .setMinCopies(minCopies)
+    UpdateNamespaceRequest template =
+        UpdateNamespaceRequest.newBuilder()
+            .addAllNamespaces(names)
+            .setPatch(encode(update))
             .build();
     return ClusterTranslation.namespace(
         calls
             .administer(
-                ClusterServiceGrpc.getSetSitesMethod(),
+                ClusterServiceGrpc.getUpdateNamespaceMethod(),
                 id -> template.toBuilder().setId(id).build())
             .getNamespace());
   }
 
-  public NamespaceStatus raiseReplicas(List<String> namespaces, int replicas, int minReplicas)
-      throws SkerryException {
-    RaiseReplicasRequest template =
-        RaiseReplicasRequest.newBuilder()
-            .addAllNamespaces(namespaces)
-            .setReplicas(replicas)
-            .setMinReplicas(minReplicas)
-            .build();
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getRaiseReplicasMethod(),
-                id -> template.toBuilder().setId(id).build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setHomeSite(String namespace, String site) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetHomeMethod(),
-                id ->
-                    SetHomeRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setSite(site)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setInline(String namespace, int bytes) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetInlineMethod(),
-                id ->
-                    SetInlineRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setBytes(bytes)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setCompression(String namespace, Compression compression)
-      throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetCompressionMethod(),
-                id ->
-                    SetCompressionRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setCompression(compression.number())
-                        .build())
-            .getNamespace());
-  }
-
-  /// @param coding empty: contents stay in copies
-  public NamespaceStatus setCoding(String namespace, Optional<Coding> coding, long afterSeconds)
-      throws SkerryException {
-    SetCodingRequest.Builder request = SetCodingRequest.newBuilder().setNamespace(namespace);
-    coding.ifPresent(
-        wanted ->
-            request.setCoding(
-                CodingInfo.newBuilder()
-                    .setData(wanted.data())
-                    .setParity(wanted.parity())
-                    .setAfterSeconds(afterSeconds)));
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetCodingMethod(), id -> request.clone().setId(id).build())
-            .getNamespace());
+  private static NamespacePatch encode(NamespaceUpdate update) {
+    NamespacePatch.Builder patch = NamespacePatch.newBuilder();
+    update.replicas().ifPresent(patch::setReplicas);
+    update.minReplicas().ifPresent(patch::setMinReplicas);
+    update
+        .sites()
+        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.ofCopies())));
+    update.erasureCoding().map(Coding::toString).ifPresent(patch::setErasureCoding);
+    if (update.disableErasureCoding()) {
+      patch.setErasureCoding("");
+    }
+    update.erasureCodingAfter().ifPresent(it -> patch.setErasureCodingAfterSeconds(it.toSeconds()));
+    update.compression().map(Compression::number).ifPresent(patch::setCompression);
+    update.inlineThreshold().ifPresent(patch::setInlineThreshold);
+    update.trash().ifPresent(it -> patch.setTrashSeconds(it.toSeconds()));
+    update.quotaBytes().ifPresent(patch::setQuotaBytes);
+    update.quotaInodes().ifPresent(patch::setQuotaInodes);
+    update.leaderSite().ifPresent(patch::setLeaderSite);
+    update.voters().ifPresent(it -> patch.setVoters(NameList.newBuilder().addAllNames(it)));
+    return patch.build();
   }
 
   public long startRecoding(String namespace) throws SkerryException {
@@ -187,36 +112,6 @@ public final class PolicyCalls {
             ClusterServiceGrpc.getRecodeMethod(),
             id -> template.toBuilder().setId(id).build())
         .getBytes();
-  }
-
-  public NamespaceStatus setTrash(String namespace, long seconds) throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetTrashMethod(),
-                id ->
-                    SetTrashRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setSeconds(seconds)
-                        .build())
-            .getNamespace());
-  }
-
-  public NamespaceStatus setQuota(String namespace, long bytes, long inodes)
-      throws SkerryException {
-    return ClusterTranslation.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetQuotaMethod(),
-                id ->
-                    SetQuotaRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setBytes(bytes)
-                        .setInodes(inodes)
-                        .build())
-            .getNamespace());
   }
 
   public List<NamespaceStatus> namespaces() throws SkerryException {
