@@ -60,6 +60,6 @@ public final class CommandLineRun {
     if (shell.variable("SKERRY_TRACE").isPresent()) {
       failure.printStackTrace(shell.terminal().out());
     }
-    return failure instanceof Failure known ? known.exitCode() : ExitCode.FAILED;
+    return Reason.exitCode(failure);
   }
 }

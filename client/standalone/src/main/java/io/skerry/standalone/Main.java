@@ -1,13 +1,14 @@
 package io.skerry.standalone;
 
 import io.skerry.cli.config.Reason;
-import io.skerry.cli.dev.LocalCluster;
-import io.skerry.cli.dev.LocalNode;
-import io.skerry.cli.dev.StandaloneDirectory;
+import io.skerry.cli.dev.DirectoryOption;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.daemon.runtime.Shortage;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.StandaloneDirectory;
 import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
 import java.time.Duration;
@@ -88,7 +89,7 @@ public final class Main {
     } catch (CommandLine.ParameterException e) {
       main.exit(ExitCode.USAGE, e.getMessage() + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
-      main.exit(e instanceof Failure known ? known.exitCode() : ExitCode.FAILED, Reason.line(e));
+      main.exit(Reason.exitCode(e), Reason.line(e));
     }
   }
 
@@ -102,7 +103,7 @@ public final class Main {
     Shortage.endWithoutThreads(
         (thread, failure) ->
             LoggerFactory.getLogger(Main.class).error("thread {} died", thread.getName(), failure));
-    LocalCluster cluster = LocalCluster.of(shell, directory);
+    LocalCluster cluster = DirectoryOption.cluster(shell, directory);
     StandaloneServer opened =
         new StandaloneServer(
             cluster,

@@ -1,11 +1,11 @@
 package io.skerry.standalone;
 
-import io.skerry.cli.dev.LocalCluster;
-import io.skerry.cli.dev.LocalLayout;
-import io.skerry.cli.dev.LocalNode;
-import io.skerry.cli.dev.StandaloneDirectory;
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Failure;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.ServerRole;
+import io.skerry.localcluster.StandaloneDirectory;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.ConfigFile;
 import io.skerry.metadata.server.MetadataServer;
@@ -41,7 +41,7 @@ public final class StandaloneServer implements AutoCloseable {
   ///
   /// @param onFailure called on a new thread with the reason if a node cannot continue; should
   ///   close this server
-  /// @throws Failure if the directory cannot be used with these options
+  /// @throws io.skerry.localcluster.LocalClusterException if the directory cannot be used
   public StandaloneServer(
       LocalCluster cluster, StandaloneDirectory.Options options, Consumer<String> onFailure)
       throws IOException {

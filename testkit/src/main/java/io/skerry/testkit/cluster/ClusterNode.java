@@ -1,6 +1,10 @@
 package io.skerry.testkit.cluster;
 
-import java.io.File;
+import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.LocalCluster.Step;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,8 +22,8 @@ public final class ClusterNode {
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(20);
   private static final Duration REFUSAL_DEADLINE = Duration.ofMinutes(1);
 
+  private final ServerProcess process;
   private final String name;
-  private final String mainClass;
   private final Path directory;
   private final Path config;
   private final String heap;
@@ -27,14 +31,14 @@ public final class ClusterNode {
   private volatile Optional<InProcessServer> inProcess = Optional.empty();
   private Map<String, String> environment = Map.of();
   private boolean recording;
-  private Optional<Process> process = Optional.empty();
+  private volatile long pid;
 
-  /// @param config the configuration file, relative to the folder
-  ClusterNode(String name, String mainClass, Path directory, String config, ClusterSpec spec) {
-    this.name = name;
-    this.mainClass = mainClass;
-    this.directory = directory;
-    this.config = directory.resolve(config);
+  /// Creates a node that is not started.
+  ClusterNode(LocalLayout layout, LocalNode node, ClusterSpec spec) {
+    this.process = new ServerProcess(layout, node);
+    this.name = node.name();
+    this.directory = layout.node(name);
+    this.config = layout.config(node);
     this.heap = spec.heap();
     this.separate = name.matches(spec.processes());
   }
@@ -45,11 +49,18 @@ public final class ClusterNode {
 
   /// Id of the process that was started last.
   public long pid() {
-    return running().pid();
+    requireSeparate();
+    return pid;
   }
 
-  String mainClass() {
-    return mainClass;
+  /// Returns its role and addresses.
+  public LocalNode node() {
+    return process.node();
+  }
+
+  /// Changes a setting for the next start; see [LocalLayout#configure].
+  public void configure(String key, String value) {
+    unchecked(() -> process.layout().configure(node(), key, value));
   }
 
   /// What its next start finds in its environment besides what this JVM has.
@@ -65,16 +76,11 @@ public final class ClusterNode {
 
   public Path log() {
     requireSeparate();
-    return logFile();
-  }
-
-  private Path logFile() {
-    return directory.resolve("log").resolve("server.log");
+    return process.log();
   }
 
   public boolean alive() {
-    return process.filter(Process::isAlive).isPresent()
-        || inProcess.filter(InProcessServer::alive).isPresent();
+    return separate ? process.alive() : inProcess.filter(InProcessServer::alive).isPresent();
   }
 
   /// Lets its next end, if it is an orderly one, write a start-up cache.
@@ -92,10 +98,10 @@ public final class ClusterNode {
       throw new IllegalStateException(name + " is running");
     }
     if (separate) {
-      process = Optional.of(launch(logFile(), List.of("--config", config.toString())));
+      unchecked(() -> pid = process.start(builder()));
     } else {
       InProcessServer server = new InProcessServer(config);
-      server.start(mainClass);
+      server.start(node().role());
       inProcess = Optional.of(server);
     }
   }
@@ -120,8 +126,8 @@ public final class ClusterNode {
     try {
       Files.createDirectories(error.getParent());
       Process refused =
-          builder(List.of("--config", config.toString()))
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
+          builder()
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(process.log().toFile()))
               .redirectError(error.toFile())
               .start();
       if (!refused.waitFor(REFUSAL_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
@@ -142,9 +148,7 @@ public final class ClusterNode {
       inProcess.orElseThrow().stop(/* graceful= */ false);
       return;
     }
-    Process running = running();
-    running.destroyForcibly();
-    awaitExit(running, STOP_DEADLINE);
+    unchecked(() -> ClusterStop.kill(List.of(process)));
   }
 
   /// SIGTERM, and SIGKILL if that does not end it in time.
@@ -160,19 +164,17 @@ public final class ClusterNode {
       inProcess.orElseThrow().stop(/* graceful= */ true);
       return;
     }
-    Process running = running();
-    running.destroy();
-    awaitExit(running, deadline);
+    unchecked(() -> ClusterStop.stop(List.of(process), deadline));
   }
 
   /// SIGSTOP: the process is there and says nothing.
   void pause() {
-    signal("-STOP");
+    signal("STOP");
   }
 
   /// SIGCONT.
   void resume() {
-    signal("-CONT");
+    signal("CONT");
   }
 
   /// The end of the log, for the message of a failed test.
@@ -181,7 +183,8 @@ public final class ClusterNode {
       return "(runs in the test JVM; see the test output)";
     }
     try {
-      List<String> lines = Files.exists(logFile()) ? Files.readAllLines(logFile()) : List.of();
+      List<String> lines =
+          Files.exists(process.log()) ? Files.readAllLines(process.log()) : List.of();
       return String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
     } catch (IOException e) {
       return "log cannot be read: " + e;
@@ -194,44 +197,29 @@ public final class ClusterNode {
     }
   }
 
-  private Process running() {
+  private void signal(String signal) {
     requireSeparate();
-    return process.orElseThrow(() -> new IllegalStateException(name + " was never started"));
+    unchecked(
+        () -> {
+          if (!process.signal(signal)) {
+            throw new IllegalStateException(name + " is not running");
+          }
+        });
   }
 
-  private void signal(String which) {
-    Commands.run("kill", which, Long.toString(running().pid()));
-  }
-
-  private static void awaitExit(Process running, Duration deadline) {
+  static void unchecked(Step step) {
     try {
-      if (!running.waitFor(deadline.toSeconds(), TimeUnit.SECONDS)) {
-        running.destroyForcibly().waitFor();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while a server stopped", e);
-    }
-  }
-
-  private Process launch(Path log, List<String> arguments) {
-    try {
-      Files.createDirectories(log.getParent());
-      File file = log.toFile();
-      return builder(arguments)
-          .redirectErrorStream(true)
-          .redirectOutput(ProcessBuilder.Redirect.appendTo(file))
-          .start();
+      step.run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private ProcessBuilder builder(List<String> arguments) {
+  private ProcessBuilder builder() {
     List<String> options = new ArrayList<>(cacheOptions());
     options.addAll(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
-    List<String> command = TestJvm.command(mainClass, options, List.of());
-    command.addAll(arguments);
+    List<String> command = TestJvm.command(node().role().mainClass(), options, List.of());
+    command.addAll(List.of("--config", config.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().putAll(environment);
     return builder;
@@ -240,6 +228,6 @@ public final class ClusterNode {
   private List<String> cacheOptions() {
     return recording
         ? List.of("-XX:AOTCacheOutput=" + recordedCache())
-        : StartCaches.options(mainClass);
+        : StartCaches.options(node().role().mainClass());
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.localcluster.LocalPlan;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,6 +75,6 @@ public record ClusterSpec(
   }
 
   String siteOf(int index) {
-    return String.valueOf((char) ('a' + index % sites));
+    return LocalPlan.site(index % sites);
   }
 }

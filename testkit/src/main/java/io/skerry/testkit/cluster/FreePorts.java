@@ -1,21 +1,16 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.localcluster.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Ports of the loopback address that were free a moment ago, kept for one cluster until this is
@@ -30,21 +25,14 @@ public final class FreePorts implements AutoCloseable {
   /// Keeps this process's range; released when the process ends.
   private static @Nullable FileLock claim;
 
-  private static final Set<Integer> KEPT = new HashSet<>();
-
-  private static int first;
-  private static int drawn;
+  private static final PortRange OF_PROCESS = claimRange();
 
   private final List<Integer> all;
   private final Iterator<Integer> ports;
 
   /// @param count so many
   public FreePorts(int count) {
-    try {
-      all = draw(count);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    all = Stream.generate(OF_PROCESS::allocate).limit(count).toList();
     ports = all.iterator();
   }
 
@@ -56,56 +44,31 @@ public final class FreePorts implements AutoCloseable {
   /// Others may have them from now on.
   @Override
   public void close() {
-    synchronized (FreePorts.class) {
-      all.forEach(KEPT::remove);
-    }
+    all.forEach(OF_PROCESS::release);
   }
 
-  private static synchronized List<Integer> draw(int count) throws IOException {
-    if (claim == null) {
-      claim = claim();
-    }
-    List<Integer> ports = new ArrayList<>();
-    for (int attempt = 0; attempt < RANGE && ports.size() < count; attempt++) {
-      int port = first + drawn++ % RANGE;
-      if (!KEPT.contains(port) && free(port)) {
-        ports.add(port);
-      }
-    }
-    if (ports.size() < count) {
-      throw new IOException(
-          "fewer than " + count + " of the ports from " + first + " on are free: " + RANGE);
-    }
-    KEPT.addAll(ports);
-    return ports;
-  }
-
-  private static FileLock claim() throws IOException {
+  private static PortRange claimRange() {
     String user = System.getProperty("user.name");
     Path folder = Path.of(System.getProperty("java.io.tmpdir"), "skerry-test-ports-" + user);
-    Files.createDirectories(folder);
-    for (int i = 0; i < RANGES; i++) {
-      first = FIRST + i * RANGE;
-      FileChannel file =
-          FileChannel.open(
-              folder.resolve(Integer.toString(first)),
-              StandardOpenOption.CREATE,
-              StandardOpenOption.WRITE);
-      FileLock lock = file.tryLock();
-      if (lock != null) {
-        return lock;
+    try {
+      Files.createDirectories(folder);
+      for (int i = 0; i < RANGES; i++) {
+        int first = FIRST + i * RANGE;
+        FileChannel file =
+            FileChannel.open(
+                folder.resolve(Integer.toString(first)),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        claim = file.tryLock();
+        if (claim != null) {
+          return new PortRange(first, RANGE);
+        }
+        file.close();
       }
-      file.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    throw new IOException("all ranges of ports for tests are taken; their claims are in " + folder);
-  }
-
-  private static boolean free(int port) throws IOException {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (BindException e) {
-      return false;
-    }
+    throw new IllegalStateException(
+        "all ranges of ports for tests are taken; their claims are in " + folder);
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.localcluster.ServerRole;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.ConfigFile;
 import io.skerry.metadata.server.MetadataServer;
@@ -33,15 +34,15 @@ final class InProcessServer {
   }
 
   /// Opens the server's ports and data. Does not wait until the cluster has admitted it.
-  synchronized void start(String mainClass) {
+  synchronized void start(ServerRole role) {
     try {
-      if (mainClass.equals(Foundation.METADATA_MAIN)) {
+      if (role == ServerRole.METADATA) {
         NodeTuning.prepareProcess();
         var server =
             MetadataServer.start(ConfigFile.read(config), InstantSource.system(), this::fail);
         stop = server::close;
         abort = server::abort;
-      } else if (mainClass.equals(Foundation.STORAGE_MAIN)) {
+      } else if (role == ServerRole.STORAGE) {
         var server = StorageServer.start(StorageConfig.read(config));
         stop = server::close;
         abort = server::abort;

@@ -1,5 +1,6 @@
 package io.skerry.testkit.cluster;
 
+import static io.skerry.testkit.cluster.ClusterNode.unchecked;
 import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.ClientConfig;
@@ -7,18 +8,20 @@ import io.skerry.client.ClusterDescription;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileWriter;
-import io.skerry.client.JoinClient;
-import io.skerry.client.JoinedIdentity;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.client.config.Identity;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.Members;
+import io.skerry.localcluster.ServerRole;
+import io.skerry.metadata.server.Main;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -27,19 +30,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /// A running test cluster, with methods that inject faults. It has the users admin, alice and bob,
 /// and the namespace /demo, which belongs to alice. Closing it stops every server.
 public final class LocalCluster implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofSeconds(90);
-  private static final int COPIES = 3;
   private static final String PROBE = "/demo/.probe";
   private static final int PROBE_BYTES = 100_000; // too large to be kept with the metadata
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ClusterSpec spec;
-  private final Foundation foundation;
+  private final LocalLayout layout;
+  private final FreePorts ports;
+  private final List<LocalNode> founders;
   private final Map<String, ClusterNode> servers = new LinkedHashMap<>();
   private final Consumer<ClusterNode> preparation;
   private int storageNodes;
@@ -47,7 +52,12 @@ public final class LocalCluster implements AutoCloseable {
   private LocalCluster(ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
     this.spec = spec;
     this.preparation = preparation;
-    this.foundation = new Foundation(spec, directory);
+    this.layout = new LocalLayout(directory);
+    this.ports = new FreePorts(3 * (spec.metadata() + 3) + 2 * (spec.storage() + 4));
+    this.founders =
+        IntStream.range(0, spec.metadata())
+            .mapToObj(i -> node(ServerRole.METADATA, "m" + (i + 1), spec.siteOf(i)))
+            .toList();
   }
 
   /// Starts a cluster under a directory and waits until it can store a file.
@@ -90,21 +100,8 @@ public final class LocalCluster implements AutoCloseable {
 
   /// How a client of this user connects, standing at a site.
   public ClientConfig config(String user, String site) {
-    Path folder = foundation.identity(user);
-    try {
-      String authority = Files.readString(folder.resolve("authority.pem"));
-      MutualTls tls =
-          new MutualTls(
-              Pem.privateKey(Files.readString(folder.resolve("key.pem"))),
-              Pem.certificates(Files.readString(folder.resolve("certificate.pem"))),
-              Pem.certificates(authority).get(0));
-      String cluster = Files.readString(folder.resolve("cluster"));
-      return ClientConfig.of(cluster, foundation.servers(), tls).withSite(site);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
+    MutualTls tls = Identity.in(identity(user)).load();
+    return ClientConfig.of(Identity.cluster(tls), metadataServers(), tls).withSite(site);
   }
 
   /// A client of this user at site a.
@@ -114,28 +111,22 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Addresses of the metadata servers, host:port.
   public List<String> metadataServers() {
-    return foundation.servers();
+    return founders.stream().map(LocalNode::address).toList();
   }
 
   /// The address where a metadata server lets others join, host:port.
   public String joinAddress(String metadataServer) {
-    return foundation.setting(metadataServer, "metadata.yaml", "joinAdvertise");
+    return server(metadataServer).node().joinAddress();
   }
 
   /// Where a server shows its health and metrics, host:port.
   public String statusAddress(String node) {
-    String role =
-        Map.of(
-                Foundation.METADATA_MAIN, "metadata",
-                Foundation.STORAGE_MAIN, "storage",
-                Foundation.WORKER_MAIN, "worker")
-            .getOrDefault(server(node).mainClass(), "");
-    return foundation.setting(node, role + ".yaml", "statusListen");
+    return server(node).node().statusAddress();
   }
 
   /// The folder with certificate.pem, key.pem and authority.pem of a user.
   public Path identity(String user) {
-    return foundation.identity(user);
+    return layout.identityFolder(user);
   }
 
   public ClusterNode server(String name) {
@@ -220,23 +211,41 @@ public final class LocalCluster implements AutoCloseable {
   /// Starts one more storage node.
   public ClusterNode addStorageNode() {
     int index = storageNodes++;
-    return add("storage", "s" + (index + 1), spec.siteOf(index));
+    return add(ServerRole.STORAGE, "s" + (index + 1), spec.siteOf(index));
   }
 
   /// Starts a worker; a cluster has none by itself.
   public ClusterNode addWorker(String name) {
-    return add("worker", name, "a");
+    return add(ServerRole.WORKER, name, "a");
   }
 
-  private ClusterNode add(String role, String name, String site) {
+  private ClusterNode add(ServerRole role, String name, String site) {
+    ClusterNode server = new ClusterNode(layout, node(role, name, site), spec);
     try (Skerry admin = connect("admin")) {
-      String token = admin.cluster().createToken(role, name, site, "r1", Duration.ofMinutes(10));
-      JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), START_DEADLINE);
-      ClusterNode server = JoinedFiles.write(foundation, spec, role, name, joined);
-      launch(server);
-      return server;
-    } catch (SkerryException e) {
-      throw new UncheckedIOException(e);
+      unchecked(() -> new Members(layout, admin).join(server.node()));
+    }
+    if (role == ServerRole.STORAGE) {
+      server.configure("capacityBytes", Long.toString(spec.capacityBytes()));
+      server.configure("minFreeBytes", "67108864");
+    }
+    launch(server);
+    return server;
+  }
+
+  private LocalNode node(ServerRole role, String name, String site) {
+    return LocalNode.create(name, role, site, "r1", ports::next);
+  }
+
+  /// Runs `init` in this JVM and applies the settings of the [ClusterSpec].
+  ///
+  /// @param extra YAML lines to append to the input of `init`
+  private void initialize(String adminFolder, String extra) throws IOException {
+    Path file = layout.writeInitSpec(founders, adminFolder);
+    Main.makeCluster(Files.writeString(file, extra, StandardOpenOption.APPEND));
+    for (LocalNode node : founders) {
+      for (var setting : spec.settings().entrySet()) {
+        layout.configure(node, setting.getKey(), setting.getValue().toString());
+      }
     }
   }
 
@@ -247,9 +256,9 @@ public final class LocalCluster implements AutoCloseable {
     lost.forEach(
         server -> {
           server.kill();
-          foundation.destroy(server.directory());
+          unchecked(() -> LocalLayout.delete(server.directory()));
         });
-    foundation.restore(backup);
+    unchecked(() -> initialize("restorer", "backup: " + backup + '\n'));
     lost.forEach(ClusterNode::start);
     awaitLeader(0);
   }
@@ -258,20 +267,14 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @return what `join` has to be told besides the token
   public List<String> newMetadataServer(String name) {
-    Path folder = foundation.node(name);
-    servers.put(
-        name, new ClusterNode(name, Foundation.METADATA_MAIN, folder, "conf/metadata.yaml", spec));
+    LocalNode node = node(ServerRole.METADATA, name, ""); // the token determines the site
+    servers.put(name, new ClusterNode(layout, node, spec));
     return List.of(
-        "--dir",
-        folder.toString(),
-        "--port",
-        Integer.toString(foundation.port()),
-        "--join-port",
-        Integer.toString(foundation.port()),
-        "--status-port",
-        Integer.toString(foundation.port()),
-        "--master-key",
-        foundation.masterKey().toString());
+        "--dir=" + layout.node(name),
+        "--port=" + node.port(),
+        "--join-port=" + node.joinPort(),
+        "--status-port=" + node.statusPort(),
+        "--master-key=" + layout.masterKey());
   }
 
   /// Starts what does not run, waits until files can be stored, and empties `/demo`.
@@ -295,12 +298,12 @@ public final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     killAll();
-    foundation.close();
+    ports.close();
   }
 
   private void startAll() {
-    foundation.lay().forEach(this::launch);
-    writeClusterName();
+    unchecked(() -> initialize("admin", ""));
+    founders.forEach(node -> launch(new ClusterNode(layout, node, spec)));
     awaitLeader(0);
     for (int i = 0; i < spec.storage(); i++) {
       addStorageNode();
@@ -317,20 +320,15 @@ public final class LocalCluster implements AutoCloseable {
 
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
-      for (String user : List.of("alice", "bob")) {
-        admin.cluster().createUser(user, 0, List.of());
-        String token = admin.cluster().createToken("user", user, "a", "r1", Duration.ofMinutes(10));
-        foundation.write(JoinClient.join(token, List.of(), START_DEADLINE));
-      }
-      admin.cluster().createNamespace(NamespaceSpec.of("demo").withOwner("alice"));
+      new Members(layout, admin).people(Members.COPIES); // tests may add storage nodes later
       await()
           .atMost(START_DEADLINE)
           .pollInterval(POLL)
           .until(() -> placed(admin.cluster().describe()));
-      if (spec.storage() >= COPIES) {
+      if (spec.storage() >= Members.COPIES) {
         awaitFirstFile();
       }
-    } catch (SkerryException e) {
+    } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
@@ -357,7 +355,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Whether founders at several sites have told theirs, and files can be stored on as many nodes
   /// as they want: groups of the first nodes alone may come before those of all.
   private boolean placed(ClusterDescription description) {
-    int wanted = Math.min(COPIES, spec.storage());
+    int wanted = Math.min(Members.COPIES, spec.storage());
     return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))
         && (wanted == 0
             || description.placementGroups().stream().anyMatch(pg -> pg.nodes().size() >= wanted));
@@ -378,15 +376,5 @@ public final class LocalCluster implements AutoCloseable {
     return description.nodes().stream()
         .filter(node -> node.role().equals("storage") && node.state().equals("up"))
         .count();
-  }
-
-  private void writeClusterName() {
-    try {
-      Files.writeString(
-          foundation.identity("admin").resolve("cluster"),
-          foundation.setting("m1", "metadata.yaml", "cluster"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -4,6 +4,8 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,11 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,7 @@ final class StartCaches {
   private static final int SMALL_BYTES = 3_000;
   private static final int LARGE_BYTES = 4 << 20;
   private static final Map<String, String> NODES =
-      Map.of(Foundation.METADATA_MAIN, "m1", Foundation.STORAGE_MAIN, "s1");
+      Map.of(ServerRole.METADATA.mainClass(), "m1", ServerRole.STORAGE.mainClass(), "s1");
 
   private static boolean asked;
 
@@ -106,7 +106,7 @@ final class StartCaches {
         Files.move(made, cache(FOLDER, node.getKey()), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
-      delete(directory);
+      LocalLayout.delete(directory);
     }
   }
 
@@ -121,14 +121,6 @@ final class StartCaches {
             TestJvm.COMMAND_LINE, List.of(output, "-Xmx256m", "-Duser.home=" + home), List.of()));
     command.addAll(List.of("cp", "/demo/copied", "/demo/copy"));
     Commands.run(command.toArray(String[]::new));
-  }
-
-  private static void delete(Path tree) throws IOException {
-    try (Stream<Path> files = Files.walk(tree)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   private static void practise(LocalCluster cluster) throws IOException {

@@ -1,11 +1,10 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.localcluster.LocalLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /// A cluster in a folder that goes with it.
 record TemporaryCluster(LocalCluster cluster, Path directory) implements AutoCloseable {
@@ -21,10 +20,8 @@ record TemporaryCluster(LocalCluster cluster, Path directory) implements AutoClo
   @Override
   public void close() {
     cluster.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      LocalLayout.delete(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.localcluster.ServerRole;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public final class TestJvm {
 
   /// Workers are, too.
   static boolean isClient(String mainClass) {
-    return !mainClass.equals(Foundation.METADATA_MAIN)
-        && !mainClass.equals(Foundation.STORAGE_MAIN);
+    return !mainClass.equals(ServerRole.METADATA.mainClass())
+        && !mainClass.equals(ServerRole.STORAGE.mainClass());
   }
 }

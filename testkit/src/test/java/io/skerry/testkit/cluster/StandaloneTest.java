@@ -7,15 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.dev.LocalLayout;
-import io.skerry.cli.dev.StandaloneDirectory.Options;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.LocalFile;
+import io.skerry.localcluster.LocalClusterException;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.ServerRole;
+import io.skerry.localcluster.StandaloneDirectory.Options;
 import io.skerry.standalone.StandaloneServer;
 import io.skerry.testkit.fault.CliRun;
 import io.skerry.testkit.promise.Contents;
@@ -147,7 +147,7 @@ class StandaloneTest {
   }
 
   private void assertRefused(String reason, Options options) {
-    String line = assertThrows(Failure.class, () -> open(options)).line();
+    String line = assertThrows(LocalClusterException.class, () -> open(options)).toString();
     assertTrue(line.contains(reason), line);
   }
 
@@ -164,7 +164,7 @@ class StandaloneTest {
             "--status-port=" + ports.next(),
             "--master-key=" + folder().resolve("keys/master.key"));
     InProcessServer server = new InProcessServer(home.resolve(name + "/conf/" + role + ".yaml"));
-    server.start(metadata ? Foundation.METADATA_MAIN : Foundation.STORAGE_MAIN);
+    server.start(ServerRole.of(role));
     joined.add(server);
   }
 
@@ -190,7 +190,7 @@ class StandaloneTest {
   }
 
   private StandaloneServer open(Options options) throws IOException {
-    var cluster = new io.skerry.cli.dev.LocalCluster(Shell.ofProcess(), new LocalLayout(folder()));
+    var cluster = new io.skerry.localcluster.LocalCluster(new LocalLayout(folder()));
     return new StandaloneServer(cluster, options, failures::add);
   }
 }

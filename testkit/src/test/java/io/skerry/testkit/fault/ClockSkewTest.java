@@ -69,7 +69,7 @@ class ClockSkewTest {
       await().atMost(PATIENCE).until(() -> admin.cluster().health().problems().isEmpty());
       // The leader first: it gives one to itself, and to others by its own clock.
       getsItsNextCertificate(cluster, "m1", "conf/tls/certificate.pem");
-      getsItsNextCertificate(cluster, "s1", "conf/certificate.pem");
+      getsItsNextCertificate(cluster, "s1", "conf/tls/certificate.pem");
     }
   }
 

@@ -1,14 +1,11 @@
 package io.skerry.testkit.fault;
 
-import io.skerry.cli.relay.Cuts;
-import io.skerry.cli.relay.Relay;
-import io.skerry.cli.relay.Route;
+import io.skerry.localcluster.proxy.Cuts;
+import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +19,7 @@ import java.util.stream.Collectors;
 public final class CutNetwork implements AutoCloseable {
   private final Cuts cuts = new Cuts();
   private final List<ClusterNode> servers = new CopyOnWriteArrayList<>();
-  private final List<Relay> relays = new ArrayList<>();
+  private final List<FaultProxy> relays = new ArrayList<>();
   private final FreePorts ports;
 
   /// @param size so many servers can enter
@@ -32,17 +29,11 @@ public final class CutNetwork implements AutoCloseable {
 
   /// Takes the port of a server that has not started yet, which listens elsewhere from now on.
   public void enter(ClusterNode server) {
-    String role = server.name().startsWith("m") ? "metadata" : "storage";
-    Path config = server.directory().resolve("conf/" + role + ".yaml");
     int behind = ports.next();
+    server.configure("listen", "127.0.0.1:" + behind);
+    servers.add(server);
     try {
-      String text = Files.readString(config);
-      String address = text.replaceAll("(?s).*\nadvertise: \"?([^\"\n]+).*", "$1");
-      int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-      Files.writeString(
-          config, text.replaceFirst("(?m)^listen: \\S+", "listen: \"127.0.0.1:" + behind + '"'));
-      servers.add(server);
-      relays.add(Relay.start(new Route(server.name(), port, behind), cuts, this::processes));
+      relays.add(cuts.proxy(server.name(), server.node().port(), behind, this::processes));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -64,14 +55,8 @@ public final class CutNetwork implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      for (Relay relay : relays) {
-        relay.close();
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      ports.close();
+    try (ports) {
+      relays.forEach(FaultProxy::close);
     }
   }
 

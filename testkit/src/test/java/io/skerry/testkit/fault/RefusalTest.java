@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 @Tag("e2e")
 class RefusalTest {
-  private static final String TLS_STORAGE = "conf/";
+  private static final String TLS_STORAGE = "conf/tls/";
   private static final Duration YEARS = Duration.ofDays(800);
 
   @TempDir static Path directory;

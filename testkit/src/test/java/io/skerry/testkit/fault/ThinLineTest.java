@@ -5,11 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.promise.Contents;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -49,14 +48,11 @@ class ThinLineTest {
     }
   }
 
-  private static FaultProxy before(LocalCluster cluster, String node) throws IOException {
-    Path config = cluster.server(node).directory().resolve("conf/storage.yaml");
-    String text = Files.readString(config);
-    FaultProxy line = FaultProxy.before(text.replaceAll("(?ms).*^listen: (\\S+).*", "$1"));
+  private static FaultProxy before(LocalCluster cluster, String node) {
+    FaultProxy line = FaultProxy.before(cluster.server(node).node().address());
     cluster.awaitStorageNodesUp(1);
     cluster.stop(node);
-    Files.writeString(
-        config, text.replaceFirst("(?m)^advertise: .*", "advertise: " + line.address()));
+    cluster.server(node).configure("advertise", line.address());
     cluster.restart(node);
     return line;
   }

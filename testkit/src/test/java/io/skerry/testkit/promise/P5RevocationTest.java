@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.cli.setup.NodeFiles;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.FileReader;
 import io.skerry.client.JoinClient;
 import io.skerry.client.JoinedIdentity;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;

@@ -50,7 +50,7 @@ class P5RevokedNodeTest {
 
       String token = admin.cluster().createToken("storage", "s1", node.site(), node.rack(), BOUND);
       JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), BOUND);
-      Path conf = server.directory().resolve("conf");
+      Path conf = server.directory().resolve("conf/tls");
       Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());
       Files.writeString(conf.resolve("key.pem"), joined.privateKey());
       cluster.restart("s1");

@@ -91,9 +91,9 @@ class P5StolenNodeTest {
     cluster.awaitStorageNodesUp(3);
     stolen =
         new MutualTls(
-            Pem.privateKey(Files.readString(copy.resolve("conf/key.pem"))),
-            Pem.certificates(Files.readString(copy.resolve("conf/certificate.pem"))),
-            Pem.certificates(Files.readString(copy.resolve("conf/authority.pem"))).get(0));
+            Pem.privateKey(Files.readString(copy.resolve("conf/tls/key.pem"))),
+            Pem.certificates(Files.readString(copy.resolve("conf/tls/certificate.pem"))),
+            Pem.certificates(Files.readString(copy.resolve("conf/tls/authority.pem"))).get(0));
   }
 
   @AfterAll
@@ -110,7 +110,7 @@ class P5StolenNodeTest {
               .filter(P5StolenNodeTest::holdsPrivateKey)
               .map(file -> copy.relativize(file).toString())
               .toList();
-      assertEquals(List.of("conf/key.pem"), withKeys);
+      assertEquals(List.of("conf/tls/key.pem"), withKeys);
     }
     assertFalse(stolen.chain().get(0).getBasicConstraints() >= 0, "it may sign certificates");
   }

@@ -13,8 +13,6 @@ import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.PluggedDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,15 +47,8 @@ class P7LostDiskTest {
     for (String name : List.of("one", "two", "three")) {
       disks.add(PluggedDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
     }
-    Path file = server.directory().resolve("conf/storage.yaml");
-    try {
-      Files.writeString(
-          file,
-          Files.readString(file)
-              .replace("data: data", "data: [one, two, three]\ndiskTimeoutSeconds: 12"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    server.configure("data", "[one, two, three]");
+    server.configure("diskTimeoutSeconds", "12");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.config.PidFile;
 import io.skerry.client.config.LocalFile;
+import io.skerry.localcluster.PidFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

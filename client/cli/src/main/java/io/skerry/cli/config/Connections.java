@@ -10,6 +10,7 @@ import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
+import io.skerry.localcluster.PidFile;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -177,7 +178,7 @@ public final class Connections {
   }
 
   /// Whether any server of a local cluster lives.
-  public static boolean running(LocalFile local) {
+  private static boolean running(LocalFile local) {
     if (PidFile.standalone(local.folder()).alive()) {
       return true;
     }

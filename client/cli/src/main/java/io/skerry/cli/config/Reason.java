@@ -1,8 +1,10 @@
 package io.skerry.cli.config;
 
+import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.client.SkerryException;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.localcluster.LocalClusterException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
@@ -21,6 +23,7 @@ public final class Reason {
   public static String line(Throwable failure) {
     return switch (failure) {
       case Failure known -> known.line();
+      case LocalClusterException known -> String.valueOf(known.getMessage());
       case ConfigurationException known -> known.line();
       case SkerryException remote -> message(remote);
       case FileSystemException local when local.getFile() != null ->
@@ -54,5 +57,14 @@ public final class Reason {
   private static String message(IOException failure) {
     String message = failure.getMessage();
     return message == null || message.isBlank() ? failure.getClass().getSimpleName() : message;
+  }
+
+  /// Returns the exit code of a command that ends with this exception.
+  public static int exitCode(Throwable failure) {
+    return switch (failure) {
+      case Failure known -> known.exitCode();
+      case LocalClusterException known when known.isUsage() -> ExitCode.USAGE;
+      default -> ExitCode.FAILED;
+    };
   }
 }

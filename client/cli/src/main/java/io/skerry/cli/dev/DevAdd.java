@@ -1,9 +1,13 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalPlan;
+import io.skerry.localcluster.ServerProcess;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -41,7 +45,7 @@ public final class DevAdd implements Callable<Integer> {
     }
     int count = cluster.processes(wanted).size();
     String site = shell.globals().site().orElse(LocalPlan.site(0));
-    new ClusterStart(cluster).add(LocalPlan.another(wanted, count, site));
+    new ClusterStart(cluster, new ShellLauncher(shell)).add(LocalPlan.node(wanted, count, site));
     return ExitCode.DONE;
   }
 }

@@ -8,6 +8,9 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.client.SkerryException;
+import io.skerry.localcluster.Deadline;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -87,7 +90,7 @@ public final class DevFailover implements Callable<Integer> {
       throw Failure.usage("--settle must not be negative");
     }
     LocalCluster cluster = directory.cluster(shell);
-    cluster.requireSeparateProcesses();
+    cluster.requireSeparateProcesses(shell.command());
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
     long errors;
@@ -157,7 +160,7 @@ public final class DevFailover implements Callable<Integer> {
             leader.node().name(),
             planned ? load.reads().longestPauseMillis() : load.reads().millisSince(killed),
             planned ? load.changes().longestPauseMillis() : load.changes().millisSince(killed));
-    cluster.locked(() -> leader.start(shell));
+    cluster.locked(() -> leader.start(new ShellLauncher(shell)));
     new Deadline(RECOVERY, "the start of " + leader.node().name())
         .await(() -> serves(leader), leader::checkAlive);
     if (!json) {

@@ -1,11 +1,15 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterAdmin;
 import io.skerry.client.Skerry;
+import io.skerry.localcluster.Deadline;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalClusterException;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.ServerProcess;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +46,7 @@ public final class DevKill implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     LocalCluster cluster = directory.cluster(shell);
-    List<ServerProcess> killed = Signals.send(cluster, node, "KILL", "killed");
+    List<ServerProcess> killed = Signals.send(shell, cluster, node, "KILL", "killed");
     new Deadline(TIMEOUT, "the exit of the killed servers")
         .await(() -> killed.stream().noneMatch(ServerProcess::alive), () -> {});
     if (!noWait && killed.size() == 1 && hasQuorum(cluster)) {
@@ -64,8 +68,8 @@ public final class DevKill implements Callable<Integer> {
     try (Skerry admin = cluster.admin(TIMEOUT)) {
       new Deadline(TIMEOUT, "failure detection")
           .await(() -> reported(admin.cluster(), killed.name()), () -> {});
-    } catch (Failure e) {
-      shell.terminal().note(e.line()); // the kill itself has succeeded
+    } catch (LocalClusterException e) {
+      shell.terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
     }
   }
 

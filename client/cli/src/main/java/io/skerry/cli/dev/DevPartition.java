@@ -4,6 +4,9 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -61,13 +64,13 @@ public final class DevPartition implements Callable<Integer> {
   }
 
   private int on(LocalCluster cluster) throws IOException {
-    cluster.requireSeparateProcesses();
+    cluster.requireSeparateProcesses(shell.command());
     if (cluster.processes().stream().noneMatch(ServerProcess::alive)) {
       throw Failure.of("the cluster does not run; start it with: skerry dev start");
     }
     names(cluster); // a wrong name is refused before anything is restarted
     Relays relays = new Relays(cluster);
-    relays.place();
+    relays.place(new ShellLauncher(shell));
     List<String> names = names(cluster);
     relays.change(cut -> cut.addAll(names));
     Terminal terminal = shell.terminal();

@@ -28,7 +28,7 @@ public final class DevPause implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Signals.send(directory.cluster(shell), node, "STOP", "paused");
+    Signals.send(shell, directory.cluster(shell), node, "STOP", "paused");
     return ExitCode.DONE;
   }
 }

@@ -2,6 +2,10 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,10 +40,10 @@ public final class DevRestart implements Callable<Integer> {
           ClusterStop.stop(processes);
           Relays relays = new Relays(cluster);
           if (relays.used()) {
-            relays.start();
+            relays.start(new ShellLauncher(shell));
           }
           for (ServerProcess process : processes) {
-            process.start(shell);
+            process.start(new ShellLauncher(shell));
             shell.terminal().line("restarted " + process.node().name());
           }
         });

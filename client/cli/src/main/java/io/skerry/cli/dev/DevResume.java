@@ -28,7 +28,7 @@ public final class DevResume implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Signals.send(directory.cluster(shell), node, "CONT", "resumed");
+    Signals.send(shell, directory.cluster(shell), node, "CONT", "resumed");
     return ExitCode.DONE;
   }
 }

@@ -1,10 +1,14 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.dev.LocalLayout.Description;
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.LocalPlan;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -59,10 +63,10 @@ public final class DevStart implements Callable<Integer> {
     Optional<Description> present = cluster.layout().read();
     boolean sized = Stream.of(metadata, storage, worker, sites).anyMatch(Optional::isPresent);
     if (sized && present.filter(Description::standalone).isPresent()) {
-      new ClusterStart(cluster).grow(plan);
+      new ClusterStart(cluster, new ShellLauncher(shell)).grow(plan);
     } else {
       present.ifPresent(this::checkSame);
-      new ClusterStart(cluster).run(plan);
+      new ClusterStart(cluster, new ShellLauncher(shell)).run(plan);
     }
     Training.start(shell, cluster.layout().folder());
     shell.terminal().line("");

@@ -3,6 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.LocalCluster;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

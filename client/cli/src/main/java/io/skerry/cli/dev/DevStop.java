@@ -2,6 +2,11 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.ServerProcess;
+import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

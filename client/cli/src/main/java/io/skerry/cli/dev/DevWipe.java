@@ -2,6 +2,10 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

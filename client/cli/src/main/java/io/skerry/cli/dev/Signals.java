@@ -1,6 +1,10 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +19,8 @@ final class Signals {
   /// @param verb the word printed before the names
   /// @return the nodes that received the signal
   /// @throws Failure if a single node is selected and it is not running
-  static List<ServerProcess> send(LocalCluster cluster, String selector, String signal, String verb)
+  static List<ServerProcess> send(
+      Shell shell, LocalCluster cluster, String selector, String signal, String verb)
       throws IOException {
     List<ServerProcess> all = cluster.processes();
     List<ServerProcess> signalled = new ArrayList<>();
@@ -27,7 +32,7 @@ final class Signals {
         List<ServerProcess> sharing =
             all.stream().filter(it -> it.pidFile().equals(process.pidFile())).toList();
         signalled.addAll(sharing);
-        cluster.shell().terminal().step(verb + ' ' + ClusterStart.names(sharing));
+        shell.terminal().step(verb + ' ' + ClusterStart.names(sharing));
       } else if (process.alive()) {
         throw Failure.of(process.node().name() + ": cannot be signalled by this user");
       } else if (!selector.equals("all")) {
@@ -35,7 +40,7 @@ final class Signals {
       }
     }
     if (signalled.isEmpty()) {
-      cluster.shell().terminal().line("no server is running");
+      shell.terminal().line("no server is running");
     }
     return signalled;
   }

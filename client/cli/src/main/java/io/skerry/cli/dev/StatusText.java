@@ -1,11 +1,16 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.dev.LocalLayout.Description;
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.ClusterDescription;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalLayout;
+import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.localcluster.LocalNode;
+import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.ServerProcess;
+import io.skerry.localcluster.ServerRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The state of a local cluster for people and for scripts.
-final class StatusText {
+public final class StatusText {
   private static final Duration ASK = Duration.ofSeconds(5);
 
   private final LocalCluster cluster;
@@ -22,7 +27,7 @@ final class StatusText {
   private final Optional<ClusterDescription> description;
   private final Set<String> cutOff;
 
-  StatusText(LocalCluster cluster) {
+  public StatusText(LocalCluster cluster) {
     this.cluster = cluster;
     this.processes = cluster.processes();
     this.cutOff = new Relays(cluster).cutOff();
@@ -31,13 +36,6 @@ final class StatusText {
             .anyMatch(p -> p.node().role() == ServerRole.METADATA && p.state().equals("running"));
     boolean external = cluster.metadataServers().isEmpty();
     this.description = metadataRuns || external ? cluster.describe(ASK) : Optional.empty();
-  }
-
-  /// Whether every server runs.
-  boolean allRun() {
-    return processes.stream()
-        .allMatch(
-            process -> process.state().equals("running") || process.state().equals("removed"));
   }
 
   Map<String, Object> json() {
@@ -86,7 +84,7 @@ final class StatusText {
     return groups;
   }
 
-  void print(Terminal terminal) {
+  public void print(Terminal terminal) {
     LocalLayout layout = cluster.layout();
     Description local = layout.readOrFail();
     terminal.line(

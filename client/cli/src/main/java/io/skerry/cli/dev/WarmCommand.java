@@ -1,12 +1,17 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.setup.ServerJvm;
-import io.skerry.cli.setup.ServerRole;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.ClusterDescription;
+import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.ClusterStop;
+import io.skerry.localcluster.LocalCluster;
+import io.skerry.localcluster.LocalPlan;
+import io.skerry.localcluster.ServerProcess;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -100,12 +105,12 @@ public final class WarmCommand implements Callable<Integer> {
 
   private void warm(WarmingFolder warming) throws IOException {
     Path folder = warming.path();
-    Shell recording = shell.with(ServerProcess.RECORD, folder.toString());
-    LocalCluster cluster = new LocalCluster(recording, warming.layout());
+    Shell recording = shell.with(ShellLauncher.RECORD, folder.toString());
+    LocalCluster cluster = new LocalCluster(warming.layout());
     Files.createDirectories(cluster.layout().folder());
     String leader;
     try {
-      new ClusterStart(cluster).run(PLAN);
+      new ClusterStart(cluster, new ShellLauncher(recording)).run(PLAN);
       practise(folder, cluster);
       leader = leader(cluster);
       endWithoutCache(cluster, leader);

@@ -1,6 +1,4 @@
-/// A local cluster of separate processes under `.skerry/`, for trying and testing: the same
-/// servers, the same join procedure and the same certificates as a real one. Start reading at
-/// {@link io.skerry.cli.dev.LocalCluster}.
+/// The `dev` and `warm` commands, which control a cluster of `io.skerry.localcluster`.
 @NullMarked
 package io.skerry.cli.dev;
 

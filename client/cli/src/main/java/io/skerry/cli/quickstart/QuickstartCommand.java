@@ -1,13 +1,16 @@
 package io.skerry.cli.quickstart;
 
-import io.skerry.cli.dev.ClusterStart;
-import io.skerry.cli.dev.LocalCluster;
+import io.skerry.cli.dev.DirectoryOption;
+import io.skerry.cli.dev.ShellLauncher;
+import io.skerry.cli.dev.StatusText;
 import io.skerry.cli.dev.Training;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.localcluster.ClusterStart;
+import io.skerry.localcluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +57,7 @@ public final class QuickstartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     long begin = System.nanoTime();
-    LocalCluster cluster = LocalCluster.of(shell, directory);
+    LocalCluster cluster = DirectoryOption.cluster(shell, directory);
     Path folder = cluster.layout().folder();
     boolean existing = cluster.exists();
     step(
@@ -62,7 +65,7 @@ public final class QuickstartCommand implements Callable<Integer> {
             ? "Using the existing cluster in " + folder
             : "Starting a standalone server: metadata server, storage node and worker in one"
                 + " process");
-    new ClusterStart(cluster).runDemo();
+    new ClusterStart(cluster, new ShellLauncher(shell)).runDemo();
     Clients clients = new Clients(shell, folder, runner);
     SampleTree tree = SampleTree.choose(shell);
     if (existing) {
@@ -119,7 +122,7 @@ public final class QuickstartCommand implements Callable<Integer> {
 
   private void suggest(LocalCluster cluster) {
     step("Running servers");
-    cluster.printStatus();
+    new StatusText(cluster).print(terminal);
     terminal.line("\nTry next:");
     if (directory.isPresent()) {
       terminal.line("   export SKERRY_DIR='" + cluster.layout().folder() + "'");

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ClientFile;
 import io.skerry.client.config.Yaml;
+import io.skerry.localcluster.NodeFiles;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;

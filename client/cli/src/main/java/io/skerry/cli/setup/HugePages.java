@@ -1,5 +1,6 @@
 package io.skerry.cli.setup;
 
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.skerry.client.JoinClient;
 import io.skerry.client.JoinedIdentity;
 import io.skerry.client.SkerryException;
 import io.skerry.client.config.ClientFile;
+import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;

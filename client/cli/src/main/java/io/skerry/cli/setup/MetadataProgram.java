@@ -2,6 +2,7 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.util.List;
 

@@ -4,6 +4,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.JoinKey;
 import io.skerry.client.SkerryException;
 import io.skerry.client.config.ClientFile;
+import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Globals;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
+import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

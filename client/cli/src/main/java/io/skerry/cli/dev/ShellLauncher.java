@@ -1,0 +1,61 @@
+package io.skerry.cli.dev;
+
+import io.skerry.cli.setup.HugePages;
+import io.skerry.cli.setup.InitRun;
+import io.skerry.cli.setup.ServerJvm;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Shell;
+import io.skerry.localcluster.Launcher;
+import io.skerry.localcluster.LocalNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Launches the servers of the CLI's distribution and prints progress to the terminal.
+public record ShellLauncher(Shell shell) implements Launcher {
+  /// Environment variable: the directory to which servers write start-up caches on exit.
+  static final String RECORD = "SKERRY_RECORD";
+
+  private static final int INIT_SECONDS = 60;
+
+  @Override
+  public String initialize(Path spec) throws IOException {
+    return InitRun.run(shell, spec, INIT_SECONDS);
+  }
+
+  @Override
+  public Path distribution() {
+    return shell.distributionOrFail();
+  }
+
+  @Override
+  public ProcessBuilder server(LocalNode node, Path config) {
+    List<String> arguments = List.of("--config", config.toString());
+    ProcessBuilder process =
+        new ProcessBuilder(
+            shell
+                .variable(RECORD)
+                .map(folder -> Path.of(folder, node.name() + ".aot"))
+                .map(cache -> ServerJvm.recording(shell, node.role(), cache, arguments))
+                .orElseGet(() -> ServerJvm.command(shell, node.role(), arguments)));
+    // The JVM suspends threads with SIGUSR2 by default, which JRaft uses for its dumps.
+    process.environment().putIfAbsent("_JAVA_SR_SIGNUM", "40");
+    HugePages.ofMachine().askFor(node.role(), process.environment());
+    return process;
+  }
+
+  @Override
+  public String command() {
+    return shell.command();
+  }
+
+  @Override
+  public void progress(String message) {
+    shell.terminal().step(message);
+  }
+
+  @Override
+  public void completed(String message, double seconds) {
+    progress(message + " (" + Quantity.seconds(seconds) + ")");
+  }
+}

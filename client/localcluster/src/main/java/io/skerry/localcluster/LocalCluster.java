@@ -1,0 +1,154 @@
+package io.skerry.localcluster;
+
+import io.skerry.client.ClientConfig;
+import io.skerry.client.ClusterDescription;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.Identity;
+import io.skerry.client.config.LocalFile;
+import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.transport.security.MutualTls;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// A cluster of separate processes on this machine.
+public final class LocalCluster {
+  private static final Duration ADMIN_CALL = Duration.ofSeconds(30);
+  private static final Duration LOCK_WAIT = Duration.ofMinutes(2);
+
+  private final LocalLayout layout;
+
+  public LocalCluster(LocalLayout layout) {
+
+    this.layout = layout;
+  }
+
+  public LocalLayout layout() {
+    return layout;
+  }
+
+  public boolean exists() {
+    return Files.exists(layout.file());
+  }
+
+  /// All servers, in the order of the description.
+  public List<ServerProcess> processes() {
+    return layout.readOrFail().nodes().stream()
+        .map(node -> new ServerProcess(layout, node))
+        .toList();
+  }
+
+  /// The servers of one role.
+  public List<ServerProcess> processes(ServerRole role) {
+    return processes().stream().filter(process -> process.node().role() == role).toList();
+  }
+
+  /// Connects as the administrator.
+  public Skerry admin(Duration callTimeout) {
+    List<String> local = metadataServers();
+    // All local metadata servers may have been replaced by ones that were added with `join`.
+    return admin(
+        local.isEmpty() ? new LocalFile(layout.folder()).profile().knownServers() : local,
+        callTimeout);
+  }
+
+  /// Addresses of the metadata servers that were not removed.
+  public List<String> metadataServers() {
+    return processes(ServerRole.METADATA).stream()
+        .map(ServerProcess::node)
+        .filter(node -> !layout.removed(node.name()))
+        .map(LocalNode::address)
+        .toList();
+  }
+
+  /// The same to some metadata servers only, to learn what one of them says.
+  Skerry admin(List<String> servers, Duration callTimeout) {
+    Description description = layout.readOrFail();
+    MutualTls tls = Identity.in(layout.identityFolder("admin")).load();
+    return Skerry.connect(
+        ClientConfig.of(description.cluster(), servers, tls).withCallTimeout(callTimeout));
+  }
+
+  /// The servers that a word of the command line means: a name, `leader`, `leader:GROUP` or `all`.
+  public List<ServerProcess> selected(String word) throws IOException {
+    List<ServerProcess> all = processes();
+    if (word.equals("all")) {
+      return all;
+    }
+    String name = word.equals("leader") || word.startsWith("leader:") ? leader(word) : word;
+    for (ServerProcess process : all) {
+      if (process.node().name().equals(name)) {
+        return List.of(process);
+      }
+    }
+    List<String> names = all.stream().map(process -> process.node().name()).toList();
+    throw LocalClusterException.of(
+        "no node \"" + name + "\"; there are " + String.join(", ", names) + ", leader and all");
+  }
+
+  private String leader(String word) throws IOException {
+    int group;
+    try {
+      group = word.equals("leader") ? 0 : Integer.parseInt(word.substring("leader:".length()));
+    } catch (NumberFormatException e) {
+      throw LocalClusterException.usage(word + ": after \"leader:\" comes the number of a group");
+    }
+    try (Skerry admin = admin(ADMIN_CALL)) {
+      return admin.cluster().describe().groups().stream()
+          .filter(candidate -> candidate.group() == group)
+          .findFirst()
+          .orElseThrow(() -> LocalClusterException.of("there is no metadata group " + group))
+          .leader()
+          .orElseThrow(() -> LocalClusterException.of("group " + group + " has no leader now"));
+    }
+  }
+
+  /// Refuses a fault injection that needs one process per node.
+  ///
+  /// @param command how the user invokes the CLI, for the error message
+  public void requireSeparateProcesses(String command) {
+    if (layout.readOrFail().standalone()) {
+      throw LocalClusterException.of(
+          "this needs a multi-process cluster; convert the standalone server with: "
+              + command
+              + " dev start --metadata 3 --storage 3");
+    }
+  }
+
+  /// The cluster's own view, if it can be had quickly.
+  public Optional<ClusterDescription> describe(Duration atMost) {
+    try (Skerry admin = admin(atMost)) {
+      return Optional.of(admin.cluster().describe());
+    } catch (IOException | LocalClusterException | ConfigurationException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// Does something while holding the folder's lock, so that two commands never start or stop
+  /// servers at once.
+  public void locked(Step step) throws IOException {
+    Files.createDirectories(layout.folder());
+    locked(layout.folder().resolve("lock"), step);
+  }
+
+  static void locked(Path lock, Step step) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      // The lock ends with the channel.
+      new Deadline(LOCK_WAIT, "the end of another skerry dev command")
+          .await(() -> channel.tryLock() != null, () -> {});
+      step.run();
+    }
+  }
+
+  /// Something that may fail.
+  public interface Step {
+    void run() throws IOException;
+  }
+}

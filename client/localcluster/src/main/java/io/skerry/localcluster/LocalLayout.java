@@ -1,0 +1,270 @@
+package io.skerry.localcluster;
+
+import io.skerry.client.config.Identity;
+import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.Yaml;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The folder of a local cluster and the file that describes it.
+public record LocalLayout(Path folder) {
+  /// Only what `dev` made is ever deleted, in case --dir names a folder with other things in it.
+  static final List<String> OURS =
+      List.of(
+          "nodes",
+          LocalLayout.INITIALIZING,
+          LocalLayout.GROWING,
+          "keys",
+          "identities",
+          "hints",
+          RelayFolder.NAME,
+          "init.yaml",
+          LocalFile.FILE,
+          LocalFile.FILE + ".new");
+
+  /// There from before the first of those until the description is written.
+  static final String BEGUN = "begun";
+
+  /// Marker file: the first start of a standalone server has not completed.
+  static final String INITIALIZING = "initializing";
+
+  /// Marker file: the conversion of a standalone server to a cluster has not completed.
+  static final String GROWING = "growing";
+
+  /// Generates the keys, certificates and configuration of the first metadata servers.
+  public interface Initializer {
+    /// Runs `init` on a specification file and returns the cluster's name.
+    String initialize(Path spec) throws IOException;
+  }
+
+  /// What the file says.
+  ///
+  /// @param demo whether the cluster has the sample users alice and bob and the namespace /demo
+  public record Description(String cluster, List<LocalNode> nodes, boolean demo) {
+    public Description {
+      nodes = List.copyOf(nodes);
+    }
+
+    /// Whether any node runs inside a standalone server.
+    public boolean standalone() {
+      return nodes.stream().anyMatch(LocalNode::embedded);
+    }
+
+    Description withNodes(List<LocalNode> changed) {
+      return new Description(cluster, changed, demo);
+    }
+
+    public Optional<LocalNode> node(String name) {
+      return nodes.stream().filter(node -> node.name().equals(name)).findFirst();
+    }
+  }
+
+  public Path file() {
+    return folder.resolve(LocalFile.FILE);
+  }
+
+  public Path nodes() {
+    return folder.resolve("nodes");
+  }
+
+  public Path node(String name) {
+    return nodes().resolve(name);
+  }
+
+  public Path log(String name) {
+    return node(name).resolve("log").resolve("server.log");
+  }
+
+  public Path config(LocalNode node) {
+    return node(node.name()).resolve("conf").resolve(node.role().word() + ".yaml");
+  }
+
+  /// Whether a node has recorded that it was removed from the cluster.
+  public boolean removed(String name) {
+    return Files.exists(node(name).resolve("data/removed"))
+        || Files.exists(node(name).resolve("removed"));
+  }
+
+  /// Records that the cluster has removed a node, so that it is not started again.
+  public void markRemoved(String name) throws IOException {
+    Files.writeString(node(name).resolve("removed"), "");
+  }
+
+  public PidFile pid(String name) {
+    return PidFile.in(node(name));
+  }
+
+  public Path masterKey() {
+    return folder.resolve("keys").resolve("master.key");
+  }
+
+  public Path identityFolder(String name) {
+    return folder.resolve("identities").resolve(name);
+  }
+
+  public boolean hasIdentity(String name) {
+    return Files.exists(Identity.in(identityFolder(name)).certificate());
+  }
+
+  public Optional<Description> read() {
+    if (!Files.exists(file())) {
+      return Optional.empty();
+    }
+    Yaml yaml = Yaml.read(file());
+    return Optional.of(
+        new Description(
+            yaml.textOrFail("cluster"),
+            yaml.sections("nodes").stream().map(LocalNode::of).toList(),
+            yaml.textOrFail("identity").equals(Members.OWNER)));
+  }
+
+  public Description readOrFail() {
+    return read()
+        .orElseThrow(
+            () ->
+                LocalClusterException.of(
+                    "no cluster in " + folder + "; make one with: skerry dev start"));
+  }
+
+  /// Takes the folder for a new cluster.
+  void begin() throws IOException {
+    delete();
+    Files.createFile(folder.resolve(BEGUN));
+  }
+
+  /// Deletes the cluster, whose servers must not run any more.
+  ///
+  /// @throws LocalClusterException if things with its names were made by somebody else, as `skerry
+  ///   init` does
+  public void delete() throws IOException {
+    Path begun = folder.resolve(BEGUN);
+    if (!Files.exists(begun) && !Files.exists(file())) {
+      // A client that outlives its cluster may leave hints; they stand in nobody's way.
+      for (String name : OURS) {
+        Path path = folder.resolve(name);
+        if (!name.equals("hints") && Files.exists(path)) {
+          throw LocalClusterException.of(
+              path + " was not made by skerry dev, and stays; name another --dir");
+        }
+      }
+      return;
+    }
+    for (String name : OURS) {
+      delete(folder.resolve(name));
+    }
+    Files.deleteIfExists(begun);
+  }
+
+  /// Flushes a file, or the entries of a directory, to disk.
+  static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
+  }
+
+  /// Deletes a file or a whole tree.
+  public static void delete(Path path) throws IOException {
+    if (!Files.exists(path)) {
+      return;
+    }
+    try (Stream<Path> tree = Files.walk(path)) {
+      for (Path entry : tree.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(entry);
+      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /// Writes the input of the metadata server's `init` and returns its path.
+  ///
+  /// @param adminFolder name of the identity folder that receives the administrator's certificate
+  public Path writeInitSpec(List<LocalNode> nodes, String adminFolder) throws IOException {
+    NodeFiles.createPrivateFolder(folder.resolve("keys"));
+    NodeFiles.createPrivateFolder(folder.resolve("identities"));
+    List<Object> servers = new ArrayList<>();
+    for (LocalNode node : nodes) {
+      if (node.role() == ServerRole.METADATA) {
+        servers.add(
+            Map.of(
+                "node", node.name(),
+                "site", node.site(),
+                "rack", node.rack(),
+                "host", node.host(),
+                "port", node.port(),
+                "joinPort", node.joinPort(),
+                "statusPort", node.statusPort(),
+                "directory", node(node.name()).toString()));
+      }
+    }
+    Object admin = Map.of("name", "admin", "directory", identityFolder(adminFolder).toString());
+    Map<String, Object> spec =
+        Map.of("masterKey", masterKey().toString(), "metadata", servers, "admin", admin);
+    return Files.writeString(folder.resolve("init.yaml"), Yaml.text(spec));
+  }
+
+  /// Writes the file whole or not at all.
+  void write(Description description) throws IOException {
+    Map<String, Object> identities = new LinkedHashMap<>();
+    for (String name : List.of("admin", "alice", "bob")) {
+      if (hasIdentity(name)) {
+        String at = "identities/" + name + '/';
+        identities.put(
+            name,
+            Map.of(
+                "certificate", at + "certificate.pem",
+                "key", at + "key.pem",
+                "authority", at + "authority.pem"));
+      }
+    }
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put("cluster", description.cluster());
+    values.put(
+        "servers",
+        description.nodes().stream()
+            .filter(node -> node.joinPort() != 0 && !removed(node.name()))
+            .map(LocalNode::address)
+            .toList());
+    values.put("authority", "identities/admin/authority.pem");
+    values.put("identity", description.demo() ? Members.OWNER : "admin");
+    values.put("identities", identities);
+    values.put("nodes", description.nodes().stream().map(LocalNode::yaml).toList());
+    String head = "# A local cluster, written by `skerry dev`; its ports stay the same.\n";
+    replace(file(), head + Yaml.text(values));
+    Files.deleteIfExists(folder.resolve(BEGUN));
+  }
+
+  /// Changes a top-level setting in a node's configuration file, effective at its next start.
+  ///
+  /// @param value YAML text
+  /// @throws LocalClusterException if the file has no such setting
+  public void configure(LocalNode node, String key, String value) throws IOException {
+    Matcher line =
+        Pattern.compile("(?m)^" + Pattern.quote(key) + ": .*$")
+            .matcher(Files.readString(config(node)));
+    if (!line.find()) {
+      throw LocalClusterException.of(config(node) + " has no setting " + key);
+    }
+    replace(config(node), line.replaceFirst(Matcher.quoteReplacement(key + ": " + value)));
+  }
+
+  /// Replaces a file atomically.
+  private static void replace(Path file, String text) throws IOException {
+    Path fresh = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
+    sync(fresh);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+}

@@ -1,0 +1,71 @@
+package io.skerry.localcluster;
+
+import io.skerry.localcluster.proxy.Cuts;
+import io.skerry.localcluster.proxy.FaultProxy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
+
+/// The process in front of all servers of one local cluster. It looks again and again which servers
+/// there are and which are to be cut off, and ends when the cluster has been wiped.
+public final class RelayMain {
+  private static final long PAUSE_NANOS = 50_000_000;
+
+  private final RelayFolder folder;
+  private final Cuts cuts = new Cuts();
+  private final Map<String, FaultProxy> relays = new HashMap<>();
+  private Set<String> applied = Set.of();
+
+  private RelayMain(RelayFolder folder) {
+    this.folder = folder;
+  }
+
+  /// The folder of the cluster is the only argument.
+  public static void main(String[] arguments) throws IOException {
+    if (arguments.length != 1) {
+      System.err.println("relay: give the folder of the local cluster");
+      System.exit(2);
+    }
+    if (!Files.isReadable(Path.of("/proc/net/tcp"))) {
+      System.err.println("relay: /proc/net/tcp cannot be read; partitions need Linux");
+      System.exit(1);
+    }
+    Path cluster = Path.of(arguments[0]);
+    RelayMain main = new RelayMain(new RelayFolder(cluster));
+    main.folder.cutDone(Set.of());
+    while (Files.isDirectory(cluster.resolve(RelayFolder.NAME))) {
+      main.look();
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
+  }
+
+  private void look() throws IOException {
+    for (LocalNode node : new LocalLayout(folder.cluster()).readOrFail().nodes()) {
+      if (node.listenPort() != 0 && !relays.containsKey(node.name())) {
+        take(node);
+      }
+    }
+    Set<String> wanted = folder.cut();
+    if (!wanted.equals(applied)) {
+      cuts.set(wanted);
+      applied = new TreeSet<>(wanted);
+      folder.cutDone(applied);
+      System.out.println("cut off: " + applied);
+    }
+  }
+
+  private void take(LocalNode node) {
+    try {
+      relays.put(
+          node.name(), cuts.proxy(node.name(), node.port(), node.listenPort(), folder::processes));
+      System.out.println(node.name() + ": port " + node.port() + " to port " + node.listenPort());
+    } catch (IOException e) {
+      // The server still has the port; it is about to be restarted behind the relay.
+    }
+  }
+}

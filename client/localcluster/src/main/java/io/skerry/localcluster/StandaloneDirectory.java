@@ -1,0 +1,279 @@
+package io.skerry.localcluster;
+
+import io.skerry.client.NamespaceSpec;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.LocalFile;
+import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The directory of a standalone server, locked by this process. It has the layout of a local
+/// cluster, so `SKERRY_DIR` and the `dev` commands work on it and each node can later run as a
+/// separate process. An interrupted first start resumes at the next start. Not thread-safe.
+public final class StandaloneDirectory implements AutoCloseable {
+  /// The namespace that a new server gets unless it is a demo.
+  public static final String NAMESPACE = "data";
+
+  private static final int DEFAULT_PORT = 9400;
+  private static final int MAX_PORT = 65_535 - 22;
+  private static final int CONNECT_MILLIS = 5_000;
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(90);
+
+  /// Settings that are fixed at the first start. An empty value selects the stored or default one.
+  ///
+  /// @param host the name or IP address that others connect to
+  /// @param port the first port; 0 selects free ports
+  /// @param demo whether to create the sample users and /demo instead of /data
+  public record Options(
+      Optional<String> host, Optional<Integer> port, Optional<String> site, boolean demo) {
+    public Options {
+      host =
+          host.map(HostPort::bare)
+              .map(it -> List.of("localhost", "::1").contains(it) ? LocalNode.HOST : it);
+      if (port.filter(it -> it < 0 || it > MAX_PORT).isPresent()) {
+        throw LocalClusterException.usage(
+            "--port must be 1 to " + MAX_PORT + ", or 0 for free ports");
+      }
+      if (!site.orElse("a").matches("[a-z0-9][a-z0-9-]{0,62}")) {
+        throw LocalClusterException.usage(
+            "--site must be 1 to 63 lower-case letters, digits and inner hyphens");
+      }
+    }
+  }
+
+  /// Starts a storage node or worker whose configuration exists.
+  public interface NodeStarter {
+    void start(LocalNode node) throws IOException;
+  }
+
+  private final LocalCluster cluster;
+  private final LocalLayout layout;
+  private final StandaloneProcess process;
+  private final FileChannel lock;
+
+  private StandaloneDirectory(LocalCluster cluster) throws IOException {
+    this.cluster = cluster;
+    this.layout = cluster.layout();
+    this.process = new StandaloneProcess(layout);
+    this.lock =
+        FileChannel.open(
+            layout.folder().resolve(StandaloneProcess.LOCK),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+  }
+
+  /// Locks a directory and initializes it if it is missing or empty.
+  ///
+  /// @throws LocalClusterException if the directory is in use, holds something else, or contradicts
+  ///   the options; its contents are unchanged
+  public static StandaloneDirectory open(
+      LocalCluster cluster, Options options, LocalLayout.Initializer initializer)
+      throws IOException {
+    requireUsable(cluster.layout());
+    if (!Files.exists(cluster.layout().folder())) {
+      NodeFiles.createPrivateFolder(cluster.layout().folder());
+    }
+    StandaloneDirectory directory = new StandaloneDirectory(cluster);
+    try {
+      directory.acquire();
+      if (!cluster.exists()) {
+        directory.initialize(options, initializer);
+      }
+      directory.requireUnchanged(options);
+      return directory;
+    } catch (IOException | RuntimeException e) {
+      directory.lock.close();
+      throw e;
+    }
+  }
+
+  static void requireUsable(LocalLayout layout) throws IOException {
+    Path folder = layout.folder();
+    if (Files.exists(layout.file())) {
+      if (!layout.readOrFail().standalone()) {
+        throw LocalClusterException.of(
+            folder + " holds a multi-process cluster; start it with: skerry dev start");
+      }
+    } else if (Files.exists(folder)) {
+      Set<String> allowed = new HashSet<>(StandaloneProcess.FILES);
+      allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.BEGUN));
+      if (Files.exists(folder.resolve(LocalLayout.BEGUN))) {
+        allowed.addAll(LocalLayout.OURS);
+      }
+      if (!list(folder).stream()
+          .allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
+        throw LocalClusterException.of(
+            folder + " is not empty and has no " + LocalFile.FILE + "; use an empty directory");
+      }
+    }
+  }
+
+  private void acquire() throws IOException {
+    if (lock.tryLock() == null) {
+      throw LocalClusterException.of(layout.folder() + " is in use by another standalone server");
+    }
+    process.pid().write(ProcessHandle.current().pid());
+  }
+
+  private void initialize(Options options, LocalLayout.Initializer initializer) throws IOException {
+    List<LocalNode> nodes =
+        LocalPlan.standalone(
+            options.host().orElse(LocalNode.HOST),
+            options.port().orElse(DEFAULT_PORT),
+            options.site().orElse(LocalPlan.site(0)));
+    for (LocalNode node : nodes) {
+      requireReachable(node.bindHost(), node.host(), node.port());
+      requireReachable(node.bindHost(), node.host(), node.joinPort());
+      requireReachable(LocalNode.HOST, LocalNode.HOST, node.statusPort());
+    }
+    layout.begin();
+    Files.createFile(marker());
+    String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
+    syncConfiguration(layout.folder());
+    layout.write(new Description(name, nodes, options.demo()));
+  }
+
+  /// The addresses cannot be changed later, so they are tested before they are stored.
+  private static void requireReachable(String bindHost, String host, int port) {
+    if (port == 0) {
+      return;
+    }
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    if (host.isEmpty() || address.isUnresolved() || address.getAddress().isAnyLocalAddress()) {
+      throw LocalClusterException.usage(
+          "--host " + host + ": not a name or address that other machines can connect to");
+    }
+    try (ServerSocket server =
+            new ServerSocket(port, 1, new InetSocketAddress(bindHost, port).getAddress());
+        Socket client = new Socket()) {
+      server.setSoTimeout(CONNECT_MILLIS);
+      client.connect(address, CONNECT_MILLIS);
+      server.accept().close();
+    } catch (BindException e) {
+      throw LocalClusterException.of(
+          "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
+    } catch (IOException e) {
+      throw LocalClusterException.of(
+          "--host " + host + " does not lead to this machine: " + e.getMessage());
+    }
+  }
+
+  private void requireUnchanged(Options options) {
+    LocalNode stored = node(ServerRole.METADATA);
+    requireUnchanged("--host", options.host(), stored.host());
+    requireUnchanged("--port", options.port().filter(port -> port != 0), stored.port());
+    requireUnchanged("--site", options.site(), stored.site());
+  }
+
+  private <T> void requireUnchanged(String option, Optional<T> given, T stored) {
+    if (given.isPresent() && !given.get().equals(stored)) {
+      throw LocalClusterException.of(
+          "%s was initialized with %s %s, which cannot be changed in place; see docs/standalone.md"
+              .formatted(layout.folder(), option, stored));
+    }
+  }
+
+  public LocalLayout layout() {
+    return layout;
+  }
+
+  /// Returns the embedded node that has this role.
+  public LocalNode node(ServerRole role) {
+    return layout.readOrFail().nodes().stream()
+        .filter(node -> node.embedded() && node.role() == role)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Starts the storage node and the worker, and marks the server as ready. On the first start they
+  /// join the cluster and the first namespace is created. The metadata server must be running.
+  public void startNodes(NodeStarter starter) throws IOException {
+    if (Files.exists(marker())) {
+      provision(starter);
+    } else {
+      starter.start(node(ServerRole.STORAGE));
+      starter.start(node(ServerRole.WORKER));
+    }
+    process.ready().write(ProcessHandle.current().pid());
+  }
+
+  private void provision(NodeStarter starter) throws IOException {
+    Description description = layout.readOrFail();
+    try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
+      Members members = new Members(layout, admin);
+      new Deadline(STEP_TIMEOUT, "leader election").await(members::leadersElected, () -> {});
+      for (LocalNode node : List.of(node(ServerRole.STORAGE), node(ServerRole.WORKER))) {
+        if (!Files.exists(layout.config(node))) {
+          members.join(node);
+        }
+        starter.start(node);
+      }
+      if (description.demo()) {
+        members.people(1);
+      } else {
+        members.namespace(NamespaceSpec.of(NAMESPACE), 1);
+      }
+      layout.write(description);
+      syncConfiguration(layout.folder());
+      List<ServerProcess> storage = List.of(new ServerProcess(layout, node(ServerRole.STORAGE)));
+      new Deadline(STEP_TIMEOUT, "the creation of placement groups")
+          .await(() -> members.placed(storage), () -> {});
+    }
+    Files.delete(marker());
+  }
+
+  /// Makes keys and configuration durable before any data depends on them. Lock files are skipped:
+  /// closing a second descriptor would release a POSIX lock.
+  private static void syncConfiguration(Path directory) throws IOException {
+    for (Path entry : list(directory)) {
+      String name = String.valueOf(entry.getFileName());
+      if (name.endsWith("lock") || name.equals("data") || name.equals("lost+found")) {
+        continue;
+      }
+      try {
+        if (Files.isDirectory(entry)) {
+          syncConfiguration(entry);
+        } else {
+          LocalLayout.sync(entry);
+        }
+      } catch (NoSuchFileException e) {
+        // A running server has removed a temporary file.
+      }
+    }
+    LocalLayout.sync(directory);
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    }
+  }
+
+  private Path marker() {
+    return layout.folder().resolve(LocalLayout.INITIALIZING);
+  }
+
+  /// Releases the lock. The pid file stays, so that `dev stop` waits until the process has exited.
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      process.ready().delete();
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.skerry.localcluster.proxy;
+
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/// A TCP proxy on loopback that stands between a caller and one server and disturbs what passes.
+/// Thread-safe.
+public final class FaultProxy implements AutoCloseable {
+  private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PACKET_BYTES = 1_448;
+  private static final int SOCKETS_MAX = 2_048;
+  private static final int CONNECT_MILLIS = 2_000;
+
+  /// The network path of one connection.
+  interface Link {
+    void awaitUp() throws InterruptedException;
+  }
+
+  /// Finds the link of a new connection.
+  interface Links {
+    Link from(int callerPort) throws IOException;
+  }
+
+  private final ServerSocket listener;
+  private final InetSocketAddress target;
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private volatile boolean repliesHeld;
+  private volatile long delayNanos;
+  private volatile int runBytes = BUFFER_BYTES;
+  private volatile long replyBytesMax = Long.MAX_VALUE;
+  private final AtomicLong replyBytes = new AtomicLong();
+
+  private FaultProxy(ServerSocket listener, InetSocketAddress target) {
+    this.listener = listener;
+    this.target = target;
+  }
+
+  /// Starts a proxy in front of `host:port`.
+  public static FaultProxy before(String address) {
+    try {
+      return start(0, HostPort.parse(address).socketAddress(), _ -> () -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static FaultProxy start(int port, InetSocketAddress target, Links links) throws IOException {
+    FaultProxy proxy =
+        new FaultProxy(new ServerSocket(port, 0, InetAddress.getLoopbackAddress()), target);
+    Thread.ofPlatform().daemon().name("fault-proxy").start(() -> proxy.accept(links));
+    return proxy;
+  }
+
+  /// Where callers connect: host:port.
+  public String address() {
+    return "127.0.0.1:" + listener.getLocalPort();
+  }
+
+  /// From now on what the server answers is swallowed; what callers send still arrives.
+  public void dropReplies() {
+    repliesHeld = true;
+  }
+
+  /// From now on each connection passes this many bytes of what the server answers and swallows the
+  /// rest: the handshake gets through and a long reply does not.
+  public void dropRepliesBeyond(long bytes) {
+    replyBytesMax = bytes;
+  }
+
+  /// Bytes that servers have answered on all connections so far, swallowed ones included.
+  public long replyBytes() {
+    return replyBytes.get();
+  }
+
+  /// Each run of bytes is passed on this much later, in each direction.
+  public void delayMillis(long millis) {
+    delayNanos = millis * 1_000_000;
+  }
+
+  /// Each connection carries no more than this in each direction.
+  public void throttle(int bytesPerSecond) {
+    runBytes = PACKET_BYTES;
+    delayNanos = 1_000_000_000L * PACKET_BYTES / bytesPerSecond;
+  }
+
+  @Override
+  public void close() {
+    try {
+      listener.close();
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void accept(Links links) {
+    while (!listener.isClosed()) {
+      try {
+        Socket caller = listener.accept();
+        sockets.add(caller);
+        Thread.ofVirtual().start(() -> serve(caller, links));
+      } catch (IOException e) {
+        if (!listener.isClosed()) {
+          System.err.println("proxy for " + target + ": " + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private void serve(Socket caller, Links links) {
+    Socket server = new Socket();
+    sockets.add(server);
+    try (caller;
+        server) {
+      if (listener.isClosed() || sockets.size() > SOCKETS_MAX) {
+        return;
+      }
+      Link link = links.from(caller.getPort());
+      link.awaitUp();
+      server.connect(target, CONNECT_MILLIS);
+      caller.setTcpNoDelay(true);
+      server.setTcpNoDelay(true);
+      Thread.ofVirtual().start(() -> pump(server, caller, link, true));
+      pump(caller, server, link, false);
+    } catch (IOException e) {
+      // The caller sees its connection closed.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      sockets.remove(caller);
+      sockets.remove(server);
+    }
+  }
+
+  /// Forwards until one side ends, then closes both. A link that is down delays the close too.
+  private void pump(Socket from, Socket to, Link link, boolean replies) {
+    try (from;
+        to) {
+      try {
+        forward(from.getInputStream(), to.getOutputStream(), link, replies);
+      } finally {
+        link.awaitUp();
+      }
+    } catch (IOException e) {
+      // The other side sees its connection closed.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void forward(InputStream in, OutputStream out, Link link, boolean replies)
+      throws IOException, InterruptedException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    long passed = 0;
+    for (int n = in.read(buffer, 0, runBytes); n >= 0; n = in.read(buffer, 0, runBytes)) {
+      LockSupport.parkNanos(delayNanos);
+      link.awaitUp();
+      int passing = n;
+      if (replies) {
+        replyBytes.addAndGet(n);
+        passing = repliesHeld ? 0 : Math.clamp(replyBytesMax - passed, 0, n);
+        passed += passing;
+      }
+      out.write(buffer, 0, passing);
+    }
+  }
+}
