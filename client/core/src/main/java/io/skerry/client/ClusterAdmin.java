@@ -97,7 +97,6 @@ public final class ClusterAdmin {
   /// in use, but clones share those contents no more.
   ///
   /// @return bytes that this concerns at most; 0: there is nothing to do
-  /// @throws SkerryException NOT_SUPPORTED below format level 8
   public long startRecoding(String namespace) throws SkerryException {
     return calls.policies().startRecoding(namespace);
   }

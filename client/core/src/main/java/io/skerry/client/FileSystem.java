@@ -320,7 +320,7 @@ public final class FileSystem {
     return names.truncate(changeable(path), size);
   }
 
-  /// Extends a file by zeros if it is shorter. Older servers answer INVALID_ARGUMENT.
+  /// Extends a file by zeros if it is shorter.
   public FileStatus extend(String path, long size) throws SkerryException {
     return names.extend(changeable(path), size);
   }

@@ -10,7 +10,7 @@ public interface TreeEntry {
 
   /// Where its content is, as {@link FileReader#locations} would say; nowhere for what the caller
   /// may not read. Empty if that was not asked for, or takes opening the file: it has more than
-  /// 4,096 extents, or the server is an older one.
+  /// 4,096 extents.
   Optional<List<ContentLocation>> locations();
 
   /// What this directory holds, in byte order of the names, as of some moment since the walk began.

@@ -28,6 +28,7 @@ public final class ClusterStart {
 
   public ClusterStart(LocalCluster cluster, Launcher launcher) {
     this.cluster = cluster;
+    cluster.layout().requireCompatible();
     this.layout = cluster.layout();
     this.launcher = launcher;
   }

@@ -3,6 +3,7 @@ package io.skerry.localcluster;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.types.FormatLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -43,6 +44,9 @@ public record LocalLayout(Path folder) {
 
   /// Marker file: the conversion of a standalone server to a cluster has not completed.
   static final String GROWING = "growing";
+
+  /// The version of the directory layout. Pre-release builds wrote none.
+  private static final String FORMAT = "v1";
 
   /// Generates the keys, certificates and configuration of the first metadata servers.
   public interface Initializer {
@@ -129,6 +133,15 @@ public record LocalLayout(Path folder) {
             yaml.textOrFail("cluster"),
             yaml.sections("nodes").stream().map(LocalNode::of).toList(),
             yaml.textOrFail("identity").equals(Members.OWNER)));
+  }
+
+  /// Checks that this version can start the cluster, if one exists. Modifies nothing.
+  ///
+  /// @throws LocalClusterException if an incompatible version created the directory
+  public void requireCompatible() {
+    if (Files.exists(file()) && !Yaml.read(file()).text("format").equals(Optional.of(FORMAT))) {
+      throw LocalClusterException.of(FormatLevel.incompatibleData(folder.toString()));
+    }
   }
 
   public Description readOrFail() {
@@ -231,6 +244,7 @@ public record LocalLayout(Path folder) {
       }
     }
     Map<String, Object> values = new LinkedHashMap<>();
+    values.put("format", FORMAT);
     values.put("cluster", description.cluster());
     values.put(
         "servers",

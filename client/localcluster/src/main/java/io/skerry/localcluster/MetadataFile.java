@@ -14,9 +14,7 @@ final class MetadataFile {
         identity
             .founded()
             .orElseThrow(
-                () ->
-                    LocalClusterException.of(
-                        "the cluster is of a version that cannot add metadata servers"));
+                () -> LocalClusterException.of("the join token is not for a metadata server"));
     StringBuilder text = new StringBuilder(head(identity, cluster));
     text.append(places(addresses));
     text.append(

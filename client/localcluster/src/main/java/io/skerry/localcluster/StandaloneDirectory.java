@@ -104,6 +104,7 @@ public final class StandaloneDirectory implements AutoCloseable {
   }
 
   static void requireUsable(LocalLayout layout) throws IOException {
+    layout.requireCompatible();
     Path folder = layout.folder();
     if (Files.exists(layout.file())) {
       if (!layout.readOrFail().standalone()) {

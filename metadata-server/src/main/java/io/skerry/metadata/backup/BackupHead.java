@@ -1,5 +1,6 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.proto.types.FormatLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,7 +16,7 @@ import java.util.zip.CRC32C;
 public record BackupHead(
     long id, String cluster, long incarnation, int dataGroups, long atMillis, byte[] wrappedKey) {
   private static final long MAGIC = 0x534b455252594255L; // "SKERRYBU"
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final int KEY_BYTES_MAX = 1_024;
 
   /// The first part of the backup.
@@ -46,10 +47,8 @@ public record BackupHead(
       if (in.readLong() != MAGIC) {
         throw new IOException("this is no backup of Skerry");
       }
-      int version = in.readInt();
-      if (version != VERSION) {
-        throw new IOException(
-            "it is of format " + version + ", this version reads " + VERSION + " only");
+      if (in.readInt() != VERSION) {
+        throw new IOException(FormatLevel.incompatibleData("it"));
       }
       long id = in.readLong();
       String cluster = in.readUTF();

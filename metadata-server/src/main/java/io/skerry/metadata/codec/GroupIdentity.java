@@ -1,24 +1,47 @@
 package io.skerry.metadata.codec;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.proto.stored.StateIdentity;
 
 /// What a state, a log entry and a snapshot belong to. Data of another identity is never mixed in.
 public record GroupIdentity(String cluster, int group, long incarnation) {
+  /// Precedes the protobuf message: a zero byte, which no protobuf parser accepts as a tag, and the
+  /// format version.
+  private static final ByteString HEADER = ByteString.copyFrom(new byte[] {0, 2});
+
   public byte[] encode() {
-    return StateIdentity.newBuilder()
-        .setCluster(cluster)
-        .setGroup(group)
-        .setIncarnation(incarnation)
-        .build()
-        .toByteArray();
+    StateIdentity stored =
+        StateIdentity.newBuilder()
+            .setCluster(cluster)
+            .setGroup(group)
+            .setIncarnation(incarnation)
+            .build();
+    return HEADER.concat(stored.toByteString()).toByteArray();
+  }
+
+  /// Returns whether the bytes are an identity in another format version, as opposed to a current
+  /// or a damaged one. Pre-release builds wrote the message without a header.
+  public static boolean incompatible(byte[] bytes) {
+    if (bytes.length > HEADER.size() && bytes[0] == 0) {
+      return bytes[1] > HEADER.byteAt(1);
+    }
+    try {
+      return !StateIdentity.parseFrom(bytes).getCluster().isEmpty();
+    } catch (InvalidProtocolBufferException e) {
+      return false;
+    }
   }
 
   /// @throws CodecException if the bytes are no identity
   public static GroupIdentity decode(byte[] bytes) {
+    ByteString encoded = ByteString.copyFrom(bytes);
+    if (!encoded.startsWith(HEADER)) {
+      throw new CodecException("not an identity: unknown header");
+    }
     StateIdentity stored;
     try {
-      stored = StateIdentity.parseFrom(bytes);
+      stored = StateIdentity.parseFrom(encoded.substring(HEADER.size()));
     } catch (InvalidProtocolBufferException e) {
       throw new CodecException("not an identity: " + e.getMessage(), e);
     }

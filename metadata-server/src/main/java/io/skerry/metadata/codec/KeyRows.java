@@ -13,20 +13,17 @@ import io.skerry.proto.stored.MasterKeyRow;
 
 /// Rows of wrapped keys, both ways.
 final class KeyRows {
-  /// What wraps keys that were stored before there were versions.
-  private static final int FIRST = 1;
 
   private KeyRows() {}
 
   static MessageLite message(FileKey r) {
-    int version = r.wrapped().version();
     return FileKeyRow.newBuilder()
         .setNamespace(r.namespace())
         .setId(r.id())
         .setWrapped(ByteString.copyFrom(r.wrapped().bytes()))
         .setChunks(r.chunks())
         .setFileLives(r.fileLives())
-        .setKeyVersion(version == FIRST ? 0 : version)
+        .setKeyVersion(r.wrapped().version())
         .build();
   }
 
@@ -47,11 +44,10 @@ final class KeyRows {
   }
 
   static Row fileKey(FileKeyRow r) {
-    int version = r.getKeyVersion() == 0 ? FIRST : r.getKeyVersion();
     return new FileKey(
         r.getNamespace(),
         r.getId(),
-        new WrappedKey(version, r.getWrapped().toByteArray()),
+        new WrappedKey(r.getKeyVersion(), r.getWrapped().toByteArray()),
         r.getChunks(),
         r.getFileLives());
   }

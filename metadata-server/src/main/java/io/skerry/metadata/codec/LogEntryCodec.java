@@ -15,7 +15,7 @@ import java.util.List;
 /// Log entries: the changes of one batch and what they belong to.
 public final class LogEntryCodec {
   /// Version of the entry as a whole; grows when an older reader would misread it.
-  static final int FORMAT = 1;
+  static final int FORMAT = 2;
 
   private static final byte[] NOTHING = new byte[0];
 

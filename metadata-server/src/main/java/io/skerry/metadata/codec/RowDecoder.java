@@ -280,10 +280,6 @@ final class RowDecoder {
   }
 
   private static Row placementGroup(PlacementGroupRow r) {
-    if (r.getCopies() == 0) {
-      // Dissolved, or written before members had states.
-      return new PlacementGroup(r.getId(), r.getEpoch(), r.getNodesList());
-    }
     if (r.getStatesCount() != r.getNodesCount() || r.getSinceCount() != r.getNodesCount()) {
       throw new IllegalArgumentException("placement group " + r.getId() + " is not whole");
     }

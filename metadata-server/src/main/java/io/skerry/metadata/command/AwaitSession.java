@@ -4,7 +4,6 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 
 /// Notes in which placement groups the members that leave are to wait for the commits of a session
@@ -19,7 +18,6 @@ public record AwaitSession(Caller caller, long session, List<Integer> groups) im
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
-    FormatLevels.require(state, FormatLevel.FOURTH, "Waiting for a writer");
     state.put(state.get(Session.key(session)).orElseThrow().withAwaitedIn(groups));
     return new Outcome.Done(List.of(), List.of());
   }

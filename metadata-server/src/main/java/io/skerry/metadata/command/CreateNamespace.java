@@ -10,7 +10,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.proto.types.SiteCopies;
 import java.util.Optional;
@@ -56,7 +55,6 @@ public record CreateNamespace(
     int gid = gid(state);
     Namespace.Policy complete = complete();
     if (!complete.sites().anywhere()) {
-      FormatLevels.require(state, FormatLevel.SECOND, "A namespace with sites");
       SiteRules.requireArrived(state, complete.sites());
     }
     SiteRules.requireNodes(state, complete.sites(), "copy");

@@ -8,7 +8,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
 
 /// Gives somebody a role in a namespace instead of the one before. Outcome: the namespace's id.
@@ -27,9 +26,6 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   public Outcome decide(Overlay state) throws RejectedException {
     Namespace namespace = Namespaces.named(state, name);
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
-    if (namespace.roles().equals(Roles.OPEN)) {
-      FormatLevels.require(state, FormatLevel.SECOND, "A role");
-    }
     Roles changed = changed(state, namespace);
     if (changed.users().size() + changed.groups().size() > GRANTS_MAX) {
       throw invalid("At most " + GRANTS_MAX + " have roles in a namespace; grant them to groups");

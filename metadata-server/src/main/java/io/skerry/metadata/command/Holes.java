@@ -13,9 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Keeps count of the holes of files, from what one command does to their sizes and extents. The
-/// count is never too high: holes that an older server has made or forgotten are missing, and are
-/// not taken off again (ADR 0136).
+/// Keeps count of the holes of files, from what one command does to their sizes and extents.
 final class Holes {
   /// By how many bytes the extents of each file have grown.
   private final Map<RowKey<Inode>, Long> filled = new TreeMap<>();

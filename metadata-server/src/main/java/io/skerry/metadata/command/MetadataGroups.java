@@ -7,7 +7,6 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 
 /// Data groups beside those that the cluster began with, and who votes in them (ADR 0074).
@@ -25,7 +24,6 @@ final class MetadataGroups {
 
   /// Makes a group of the cluster's voters; answers its number.
   static int found(Overlay state, Electorate seen) throws RejectedException {
-    FormatLevels.require(state, FormatLevel.SECOND, "A new metadata group");
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
     int number =
         1 + MetadataGroup.last(cluster, state.scan(MetadataGroup.all(), Integer.MAX_VALUE));

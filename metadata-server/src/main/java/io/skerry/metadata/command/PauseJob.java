@@ -6,7 +6,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 
 /// Stops a background job for a while, which ends by itself, or lets it go on.
@@ -21,12 +20,6 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) i
     if (pause.isNegative() || pause.compareTo(LONGEST) > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "A job can be paused for 7 days at most");
-    }
-    if (job == Job.RECOUNT) {
-      FormatLevels.require(state, FormatLevel.THIRD, "This job");
-    }
-    if (job == Job.COMPARE) {
-      FormatLevels.require(state, FormatLevel.FOURTH, "This job");
     }
     if (pause.isZero()) {
       state.delete(JobPause.key(job));

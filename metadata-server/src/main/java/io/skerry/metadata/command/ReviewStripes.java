@@ -6,7 +6,6 @@ import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.FormatLevel;
 import java.util.List;
 
 /// Closes the stripes that no namespace wants any more, and opens those that one wants again (ADR
@@ -14,7 +13,6 @@ import java.util.List;
 public record ReviewStripes() implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    FormatLevels.require(state, FormatLevel.SEVENTH, "Closing a stripe");
     List<PlacementGroup> changed =
         Stripes.reviewed(
             state.scan(PlacementGroup.all(), Integer.MAX_VALUE),

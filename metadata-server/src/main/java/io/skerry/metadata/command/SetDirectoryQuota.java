@@ -8,7 +8,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
@@ -52,7 +51,6 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       }
       return;
     }
-    FormatLevels.require(state, FormatLevel.THIRD, "A first quota for a large directory");
     if (RecountStep.counting(state, top.namespace()) != 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,

@@ -6,7 +6,6 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SiteCopies;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +80,6 @@ final class SiteRules {
     Optional<BoundCoding> bound =
         policy.coding().flatMap(rule -> BoundCoding.of(rule.coding(), policy.sites()));
     if (bound.isPresent()) {
-      FormatLevels.require(state, FormatLevel.SEVENTH, "A namespace with sites and fragments");
       requireAsSafe(bound.get());
     }
   }

@@ -5,7 +5,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 
 /// Has workers write anew what lies in fragments of former codings. Outcome: how many bytes that
 /// are at most.
@@ -13,7 +12,6 @@ public record StartRecoding(Caller caller, Recoding recoding) implements Command
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    FormatLevels.require(state, FormatLevel.EIGHTH, "Recoding");
     if (!recoding.present(state)) {
       // By the former coding there would be nothing to do, and the order would end unnoticed.
       throw new RejectedException(

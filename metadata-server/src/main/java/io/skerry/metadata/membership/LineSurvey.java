@@ -24,7 +24,7 @@ record LineSurvey(Map<String, PeerReach> told) {
             .toList();
   }
 
-  /// One that has just started, or is of an older version, misses nobody either.
+  /// One that has just started misses nobody either.
   private boolean reachesAny(String server) {
     PeerReach own = told.get(server);
     return own != null && !own.reached().isEmpty();

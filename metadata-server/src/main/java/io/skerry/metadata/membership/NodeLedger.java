@@ -66,7 +66,7 @@ public final class NodeLedger {
       int formatLevel) {
     /// Of a server that has none.
     public Report(Node.Space space, long skewMillis, Optional<Duration> certificateLeft) {
-      this(space, skewMillis, certificateLeft, KeysHeld.UNKNOWN, "", "", FormatLevel.FIRST);
+      this(space, skewMillis, certificateLeft, KeysHeld.UNKNOWN, "", "", FormatLevel.INITIAL);
     }
   }
 

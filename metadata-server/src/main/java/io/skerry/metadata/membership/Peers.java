@@ -14,7 +14,7 @@ public final class Peers {
   private final List<Peer> configured;
   private final RootDirectory directory;
   private volatile Set<String> removed = Set.of();
-  private volatile int formatLevel = FormatLevel.FIRST;
+  private volatile int formatLevel = FormatLevel.INITIAL;
 
   /// @param configured as the configuration file has them
   public Peers(List<Peer> configured, RootDirectory directory) {

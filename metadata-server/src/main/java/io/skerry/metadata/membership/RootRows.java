@@ -110,7 +110,7 @@ public final class RootRows {
 
   /// What every server must support.
   public int formatLevel() {
-    return cluster.map(ClusterIdentity::formatLevel).orElse(FormatLevel.FIRST);
+    return cluster.map(ClusterIdentity::formatLevel).orElse(FormatLevel.INITIAL);
   }
 
   public long mapVersion() {

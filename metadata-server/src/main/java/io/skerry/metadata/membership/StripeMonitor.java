@@ -5,7 +5,6 @@ import io.skerry.metadata.command.ReviewStripes;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.Stripes;
-import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +50,7 @@ final class StripeMonitor {
       return;
     }
     RootRows rows = directory.current();
-    if (rows.index() == idleAtIndex || rows.formatLevel() < FormatLevel.SEVENTH) {
+    if (rows.index() == idleAtIndex) {
       return;
     }
     if (!Stripes.reviewed(rows.placementGroups(), rows.namespaces()).isEmpty()) {

@@ -34,8 +34,7 @@ public record Allocation(
   }
 
   /// Of a right to write, the opens that are not yet closed; they stand in place of the epoch. Not
-  /// above 0: an older server has not counted one, or there were too many, and the right stays
-  /// until the session ends.
+  /// above 0: the count has overflowed, and the right stays until the session ends.
   public int opens() {
     return epoch;
   }

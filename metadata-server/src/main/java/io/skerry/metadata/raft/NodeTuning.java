@@ -140,7 +140,7 @@ public final class NodeTuning {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-      return new RaftLogStorage(Path.of(uri), options, machine::failed);
+      return new RaftLogStorage(Path.of(uri), machine::failed);
     }
   }
 }

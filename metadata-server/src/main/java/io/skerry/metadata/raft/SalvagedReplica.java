@@ -117,7 +117,7 @@ public final class SalvagedReplica implements AutoCloseable {
     LogStorageOptions options = new LogStorageOptions();
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(new DefaultJRaftServiceFactory().createLogEntryCodecFactory());
-    RaftLogStorage log = new RaftLogStorage(directory, new RaftOptions(), _ -> {});
+    RaftLogStorage log = new RaftLogStorage(directory, _ -> {});
     try {
       if (!Files.isDirectory(directory) || !log.init(options)) {
         throw new IOException("its Raft log is missing or damaged");

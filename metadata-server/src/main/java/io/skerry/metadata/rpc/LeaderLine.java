@@ -70,6 +70,11 @@ public final class LeaderLine implements ServerReports.Line {
           StorageMembershipServiceGrpc.newBlockingStub(channels.apply(leaderAddress))
               .withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
               .heartbeat(request(report));
+      Optional<String> incompatible =
+          FormatLevel.incompatibility(reply.getFormatLevel(), FormatLevel.supported());
+      if (incompatible.isPresent()) {
+        return new Refused(incompatible.get());
+      }
       renew(reply.getCertificateChain());
       return reply.getRemoved() ? new Removed() : answer(reply);
     } catch (StatusRuntimeException e) {

@@ -158,10 +158,10 @@ public final class MembershipHandlers
 
   /// What a server supports, if that is enough.
   private int formatLevel(HeartbeatRequest request) {
-    int supported = Math.max(FormatLevel.FIRST, request.getFormatLevel());
-    int needed = access.rows().formatLevel();
-    if (supported < needed) {
-      throw new Failure(ErrorCode.ROLE_REFUSED, FormatLevel.refusal(needed, supported));
+    int supported = request.getFormatLevel();
+    Optional<String> reason = FormatLevel.incompatibility(access.rows().formatLevel(), supported);
+    if (reason.isPresent()) {
+      throw new Failure(ErrorCode.ROLE_REFUSED, reason.get());
     }
     return supported;
   }

@@ -41,6 +41,7 @@ final class PeerCalls {
     Optional<Peer> known = access.rows().peer(request.getName());
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
+            .setFormatLevel(access.rows().formatLevel())
             .setIncarnation(leader.incarnation())
             .setTimeMillis(mutations.nowMillis());
     if (known.isPresent() && !known.get().present()) {

@@ -16,8 +16,8 @@ import io.skerry.transport.security.RoleGate;
 import java.util.Optional;
 
 /// Refuses Raft's messages of metadata servers that were removed or are too old, and tells callers
-/// who came to the wrong server where all of them are. Behind the {@link RoleGate}. Lets everything
-/// pass until it knows the servers.
+/// who came to the wrong server where all of them are. Behind the {@link RoleGate}. Until it knows
+/// the servers, it only requires the initial format level.
 public final class PeerGate implements ServerInterceptor {
   private volatile Optional<Peers> peers = Optional.empty();
 
@@ -30,23 +30,20 @@ public final class PeerGate implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     Optional<Peers> known = peers;
-    if (known.isEmpty()) {
-      return next.startCall(call, headers);
-    }
     if (!RoleGate.RAFT_SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
-      return next.startCall(new Hinted<>(call, known.get()), headers);
+      return next.startCall(known.isEmpty() ? call : new Hinted<>(call, known.get()), headers);
     }
-    Optional<String> why = objection(known.get(), FormatHeader.of(headers));
+    int level = known.map(Peers::formatLevel).orElse(FormatLevel.INITIAL);
+    Optional<String> why =
+        FormatLevel.incompatibility(level, FormatHeader.of(headers))
+            .or(() -> known.flatMap(PeerGate::removed));
     if (why.isEmpty()) {
       return next.startCall(call, headers);
     }
     return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, why.get());
   }
 
-  private static Optional<String> objection(Peers known, int supported) {
-    if (supported < known.formatLevel()) {
-      return Optional.of(FormatLevel.refusal(known.formatLevel(), supported));
-    }
+  private static Optional<String> removed(Peers known) {
     return Optional.ofNullable(PeerIdentity.CALLER.get())
         .map(PeerIdentity::name)
         .filter(known::removed)

@@ -34,7 +34,6 @@ import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -248,7 +247,6 @@ final class Replies {
         .setCompression(namespace.policy().compression().number())
         .setIndex(applied.index())
         .setHoldMillis((int) place.replica().holds().lifeMillis())
-        .setTakesJumps(writer.rows().formatLevel() >= FormatLevel.SIXTH)
         .setCounted(ids.size() > 2 && ids.get(2) == 1)
         .setHoldHandle(
             handles.giveWriter(inode, caller.principal(), writer.rows().macSecrets(), lifeMillis))

@@ -31,7 +31,6 @@ import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.UncommittedCopies;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.List;
@@ -126,11 +125,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     long id = request.getSession();
     Optional<Session> own =
         calls.readApplied(replica, view -> view.get(Session.key(id))).filter(caller::owns);
-    // A leader of an older version would end it.
-    boolean rests =
-        request.getIdle()
-            && own.filter(SessionLeases::mayRest).isPresent()
-            && access.rows().formatLevel() >= FormatLevel.SECOND;
+    boolean rests = request.getIdle() && own.filter(SessionLeases::mayRest).isPresent();
     SessionLeases leases = mutations.leases(replica);
     if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
       throw new Failure(ErrorCode.SESSION_LOST, "session " + id + " has ended");
@@ -156,9 +151,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
             .distinct()
             .sorted()
             .toList();
-    if (!groups.equals(session.awaitedIn())
-        && rows.formatLevel() >= FormatLevel.FOURTH
-        && noting.add(caller.principal())) {
+    if (!groups.equals(session.awaitedIn()) && noting.add(caller.principal())) {
       AwaitSession command = new AwaitSession(caller, session.id(), groups);
       var _ =
           replica

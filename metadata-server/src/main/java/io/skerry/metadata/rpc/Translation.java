@@ -25,7 +25,7 @@ final class Translation {
   /// Bytes of a path from the start inode, separators included.
   static final int PATH_BYTES_MAX = 4_096;
 
-  /// Longer ones cannot be read through a mount. Older commands may bring a byte more.
+  /// Longer ones cannot be read through a mount.
   private static final int LINK_TARGET_BYTES_MAX = 4_095;
 
   /// Chunks that one call may allocate; a writer asks again for more.

@@ -76,8 +76,7 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
         "RestoreTrash",
         new FileCalls.Asked(request.getId(), request.getTarget()),
         ask -> {
-          String own = request.getNamespace(); // clients of an older version do not say it
-          if (!own.isEmpty() && !own.equals(request.getTarget().getNamespace())) {
+          if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
             throw new Failure(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
           }
           Optional<FileTarget> target =

@@ -37,6 +37,7 @@ final class DataLock implements AutoCloseable {
     try {
       Files.createDirectories(directory);
       refuseForeign(directory);
+      DataFormatCheck.require(directory);
       channel =
           FileChannel.open(
               directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

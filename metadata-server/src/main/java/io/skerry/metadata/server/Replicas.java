@@ -22,6 +22,7 @@ import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Starts this server's replica of every group, each in a folder of its own.
@@ -72,9 +73,9 @@ final class Replicas {
   /// Keeps this server from rows that it would misread, or write again without what it does not
   /// know.
   static void requireFormat(int level) throws Refusal {
-    int supported = FormatLevel.supported();
-    if (supported < level) {
-      throw new Refusal(FormatLevel.refusal(level, supported));
+    Optional<String> reason = FormatLevel.incompatibility(level, FormatLevel.supported());
+    if (reason.isPresent()) {
+      throw new Refusal(reason.get());
     }
   }
 

@@ -166,4 +166,14 @@ class BackupFileTest {
     IOException refusal = assertThrows(IOException.class, () -> BackupFile.open(file, other));
     assertTrue(String.valueOf(refusal.getMessage()).contains("another master key"));
   }
+
+  @Test
+  void aPreReleaseBackupIsRefused() throws IOException {
+    Path file = write("old");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[15] = 1; // the last byte of the version, after the part length and the magic number
+    Files.write(file, bytes);
+    IOException refusal = assertThrows(IOException.class, () -> read(file, 0));
+    assertTrue(refusal.toString().contains("incompatible version"), refusal::toString);
+  }
 }

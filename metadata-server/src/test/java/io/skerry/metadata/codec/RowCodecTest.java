@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import java.util.EnumSet;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -88,14 +86,6 @@ final class RowCodecTest {
             + "2a0e3132372e302e302e313a39353034"
             + "3001",
         SampleRows.PEER);
-  }
-
-  @Test
-  void membersOfAGroupThatWasStoredWithoutStatesAreFull() {
-    byte[] before = HexFormat.of().parseHex("081510021a03040506");
-    assertEquals(
-        new PlacementGroup(21, 2, List.of(4, 5, 6)),
-        RowCodec.decode(Table.PLACEMENT_GROUP, before));
   }
 
   @Test

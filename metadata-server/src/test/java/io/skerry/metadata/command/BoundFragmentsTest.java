@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.BoundCoding;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -14,7 +13,6 @@ import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteCopies;
@@ -154,13 +152,5 @@ class BoundFragmentsTest {
 
   private List<List<PlacementGroup>> stripes() {
     return List.copyOf(Stripes.of(state.scan(PlacementGroup.all(), Integer.MAX_VALUE)));
-  }
-
-  @Test
-  void itWaitsForItsFormatLevel() {
-    state.put(new ClusterIdentity("test", Scene.INCARNATION, FormatLevel.SIXTH, 1));
-
-    assertRefused("format level 7", () -> code(Optional.of(CODING)));
-    assertRefused("format level 7", () -> run(new ReviewStripes()));
   }
 }

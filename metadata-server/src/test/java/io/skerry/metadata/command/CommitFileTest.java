@@ -274,7 +274,7 @@ class CommitFileTest {
   }
 
   @Test
-  void anOpenThatAnOlderServerHasNotCountedKeepsItsRight() {
+  void anOpenWithoutAValidCountKeepsItsRight() {
     long bobs = scene.session(BOB);
     chmod(0666);
     scene.done(

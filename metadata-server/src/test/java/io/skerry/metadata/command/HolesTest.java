@@ -5,7 +5,6 @@ import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import org.junit.jupiter.api.Test;
 
@@ -37,21 +36,5 @@ class HolesTest {
     assertEquals(960, holes());
     scene.done(new Truncate(scene.tick(), ALICE, at(PATH), 500));
     assertEquals(500, holes());
-  }
-
-  @Test
-  void whatAnOlderServerHasForgottenNeverMakesDataCountAsAHole() {
-    write(1_000, 100);
-    Inode counted = scene.stat(PATH);
-    Overlay older = new Overlay(scene.store());
-    older.put(counted.withExtras(counted.extras().withHoleBytes(0)));
-    scene.store().commit(scene.store().appliedIndex() + 1, older.changes());
-
-    write(0, 600);
-    assertEquals(0, holes());
-    scene.done(new Truncate(scene.tick(), ALICE, at(PATH), 2_000));
-    assertEquals(900, holes());
-    scene.done(new Truncate(scene.tick(), ALICE, at(PATH), 800));
-    assertEquals(0, holes());
   }
 }

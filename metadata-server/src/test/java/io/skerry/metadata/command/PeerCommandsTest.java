@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
@@ -203,15 +204,15 @@ class PeerCommandsTest {
 
   @Test
   void theFormatLevelRisesWhenEveryServerOfTheRowsSupportsIt() {
-    done(new Bootstrap("home", 7, FormatLevel.FIRST, 1, List.of(), "admin"));
+    done(new Bootstrap("home", 7, FormatLevel.INITIAL, 1, List.of(), "admin"));
     seed(2);
-    rejected(ErrorCode.NOT_SUPPORTED, withOwnGroup("lake", "m1", "m2"));
     rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 2)));
     Map<String, Integer> both = Map.of("metadata/m1", 2, "metadata/m2", 2);
     rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(Scene.ALICE, both));
+    assertEquals(1, root.get(ClusterIdentity.only()).orElseThrow().formatLevel());
     done(new FinalizeUpgrade(ADMIN, both));
     done(new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 1, "metadata/m2", 1)));
-    done(withOwnGroup("lake", "m1", "m2"));
+    assertEquals(2, root.get(ClusterIdentity.only()).orElseThrow().formatLevel());
   }
 
   @Test

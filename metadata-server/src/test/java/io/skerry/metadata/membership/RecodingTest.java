@@ -27,7 +27,6 @@ import io.skerry.metadata.command.StopRecoding;
 import io.skerry.metadata.command.Stretch;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
@@ -39,7 +38,6 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -80,13 +78,11 @@ class RecodingTest {
   }
 
   @Test
-  void anOrderTakesAnAdministratorTheFormatLevelAndTheAdoptedCoding() {
+  void anOrderTakesAnAdministratorAndTheAdoptedCoding() {
     scene.rejected(ErrorCode.NOT_PERMITTED, new StartRecoding(ALICE, recoding()));
     scene.rejected(ErrorCode.NOT_PERMITTED, new StopRecoding(ALICE, recoding()));
     scene.rejected(
         ErrorCode.RETRY, new StartRecoding(ADMIN, new Recoding(NAMESPACE, Optional.of(FORMER))));
-    put(new ClusterIdentity("test", Scene.INCARNATION, FormatLevel.SEVENTH, 1));
-    scene.rejected(ErrorCode.NOT_SUPPORTED, new StartRecoding(ADMIN, recoding()));
   }
 
   @Test

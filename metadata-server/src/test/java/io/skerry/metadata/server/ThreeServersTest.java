@@ -301,6 +301,8 @@ final class ThreeServersTest {
                     .build()));
     assertRefused(
         ErrorCode.ROLE_REFUSED, () -> heartbeat(node, beat.toBuilder().setName("s2").build()));
+    assertRefused(
+        ErrorCode.ROLE_REFUSED, () -> heartbeat(node, beat.toBuilder().clearFormatLevel().build()));
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "m1"));
     HeartbeatRequest.Builder starts =
         beat.toBuilder().setStarting(true).setClockMillis(System.currentTimeMillis());

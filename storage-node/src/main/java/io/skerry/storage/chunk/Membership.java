@@ -16,11 +16,10 @@ import java.util.Optional;
 ///
 /// @param sentAtNanos monotonic clock when the heartbeat was sent
 /// @param leaderMillis the leader's clock when it answered
-/// @param capabilityMillis no capability is valid for longer; 0 if the leader has not told
+/// @param capabilityMillis no capability is valid for longer
 /// @param keys by version
 /// @param revocations of the time in which capabilities may still live that were given before
 /// @param scrubPaused whether chunks are read again only if somebody doubts them
-/// @param formatLevel of the cluster; 0 if the leader has not told
 public record Membership(
     int node,
     long incarnation,
@@ -31,8 +30,7 @@ public record Membership(
     Map<Integer, NodeKeys> keys,
     List<Integer> groups,
     Revocations revocations,
-    boolean scrubPaused,
-    int formatLevel) {
+    boolean scrubPaused) {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   /// What the time that issuers know of the leader's may be off by.
@@ -91,8 +89,7 @@ public record Membership(
     if (nowMillis >= expiresAtMillis) {
       return Optional.of("it has expired at " + times(expiresAtMillis, nowMillis));
     }
-    boolean tooLong =
-        capabilityMillis > 0 && expiresAtMillis - nowMillis > capabilityMillis + SKEW_MILLIS;
+    boolean tooLong = expiresAtMillis - nowMillis > capabilityMillis + SKEW_MILLIS;
     return tooLong
         ? Optional.of(
             "the clock of the metadata server that issued it was ahead, it would expire only at "

@@ -54,8 +54,7 @@ public final class MembershipMessages {
         keys,
         reply.getGroupsList(),
         revocations(reply),
-        reply.getScrubPaused(),
-        reply.getFormatLevel());
+        reply.getScrubPaused());
   }
 
   private static Revocations revocations(HeartbeatReply reply) {

@@ -2,7 +2,6 @@ package io.skerry.storage.disks;
 
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.IncarnationMemory;
-import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
@@ -59,8 +58,11 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
 
   /// Opens all that can be opened.
   ///
-  /// @throws StartRefusedException if none can
+  /// @throws StartRefusedException if none can, or if an incompatible version wrote any of them
   public static DiskSet open(Spec spec, Clock clock) throws StartRefusedException {
+    for (Path directory : spec.directories()) {
+      DataDirectory.requireCompatible(directory);
+    }
     List<Disk> disks = new ArrayList<>();
     List<String> unopened = new ArrayList<>();
     for (Path directory : spec.directories()) {
@@ -95,11 +97,6 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   /// The chunks of all disks that are in use.
   public ChunkStore store() {
     return store;
-  }
-
-  /// Uses the formats that the cluster allows by now.
-  public void follow(Membership member) {
-    disks.forEach(disk -> disk.store().formatLevel(member.formatLevel()));
   }
 
   /// The directories that are in use, never none.

@@ -136,6 +136,11 @@ public final class MembershipLoop implements MembershipView, AutoCloseable {
               probed.ifPresent(request::setProbed);
               return stub.heartbeat(request.build());
             });
+    Optional<String> incompatible =
+        FormatLevel.incompatibility(reply.getFormatLevel(), FormatLevel.supported());
+    if (incompatible.isPresent()) {
+      throw ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, incompatible.get());
+    }
     if (reply.getIncarnation() < incarnations.newest()) {
       throw new IllegalStateException(
           "the leader at " + leader.address() + " is of an older incarnation of the cluster");

@@ -45,7 +45,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,9 +116,7 @@ public final class StorageServer implements AutoCloseable {
                   workers));
       NodeMetrics metrics = kept(new NodeMetrics(counters));
       describe(metrics, calls, desk, groups);
-      Consumer<Membership> told = disks::follow;
-      ready =
-          membership.start(() -> disks.store().failure().isPresent(), told.andThen(groups::follow));
+      ready = membership.start(() -> disks.store().failure().isPresent(), groups::follow);
       scrubs.forEach(Scrub::start);
       status = kept(metrics.serve(config.statusListen(), this::health));
       started = true;

@@ -30,13 +30,13 @@ final class BulkFamilies implements AutoCloseable {
   /// Each new one has RocksDB write the settings of all. Beyond this they grow evenly instead.
   private static final int FAMILIES_MAX = 512;
 
-  private static final String FIRST = "bulk";
-  private static final String FURTHER = "bulk-";
+  private static final String PREFIX = "bulk-";
+  private static final String FIRST = PREFIX + 0;
 
   private final RocksDB db;
   private final ColumnFamilyOptions options;
   private final NavigableMap<Integer, BulkFamily> families = new ConcurrentSkipListMap<>();
-  private volatile int filesMax = Integer.MAX_VALUE;
+  private volatile int filesMax = FILES_MAX;
   private BulkFamily filling;
   private int lastNumber;
 
@@ -47,7 +47,7 @@ final class BulkFamilies implements AutoCloseable {
     this.options = options;
     for (ColumnFamilyHandle handle : opened) {
       String name = new String(handle.getName(), UTF_8);
-      int number = name.equals(FIRST) ? 0 : Integer.parseInt(name.substring(FURTHER.length()));
+      int number = Integer.parseInt(name.substring(PREFIX.length()));
       families.put(number, new BulkFamily(db, number, handle));
     }
     this.filling = families.lastEntry().getValue();
@@ -63,12 +63,12 @@ final class BulkFamilies implements AutoCloseable {
       Stream<String> further =
           RocksDB.listColumnFamilies(options, directory.toString()).stream()
               .map(name -> new String(name, UTF_8))
-              .filter(name -> name.startsWith(FURTHER));
+              .filter(name -> name.startsWith(PREFIX) && !name.equals(FIRST));
       return Stream.concat(Stream.of(FIRST), further).toList();
     }
   }
 
-  /// From now on a family is full with so many files. Until then none is added.
+  /// Overrides the number of files at which a family is full, for tests.
   void limit(int files) {
     filesMax = files;
   }
@@ -86,7 +86,7 @@ final class BulkFamilies implements AutoCloseable {
     if (filling.size().files() >= filesMax && lastNumber + 1 < FAMILIES_MAX) {
       // No number is tried twice: a call that fails may have made its family, for the next start.
       int number = ++lastNumber;
-      var wanted = new ColumnFamilyDescriptor((FURTHER + number).getBytes(UTF_8), options);
+      var wanted = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);
       filling = new BulkFamily(db, number, db.createColumnFamily(wanted));
       families.put(number, filling);
     }

@@ -8,27 +8,26 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /// Bytes of a row of `chunks`: version, flags, length, checksum, block size, epoch, time, and the
-/// family unless it is the first. Fields are only ever added behind.
+/// family. Fields are only ever added behind.
 final class ChunkRowCodec {
   private static final byte VERSION = 1;
   private static final int SEALED = 1;
   private static final int BULK = 2;
-  private static final int BYTES = 2 + 16 + 8;
+  private static final int BYTES = 2 + 16 + 8 + 4;
 
   private ChunkRowCodec() {}
 
   static byte[] encode(ChunkRecord chunk) {
-    int family = chunk.family().orElse(0);
-    ByteBuffer row =
-        ByteBuffer.allocate(BYTES + (family == 0 ? 0 : Integer.BYTES))
-            .put(VERSION)
-            .put((byte) (SEALED | (chunk.bulk() ? BULK : 0)))
-            .putInt(chunk.length())
-            .putInt(chunk.checksum())
-            .putInt(chunk.blockBytes())
-            .putInt(chunk.epoch())
-            .putLong(chunk.writtenAtMillis());
-    return (family == 0 ? row : row.putInt(family)).array();
+    return ByteBuffer.allocate(BYTES)
+        .put(VERSION)
+        .put((byte) (SEALED | (chunk.bulk() ? BULK : 0)))
+        .putInt(chunk.length())
+        .putInt(chunk.checksum())
+        .putInt(chunk.blockBytes())
+        .putInt(chunk.epoch())
+        .putLong(chunk.writtenAtMillis())
+        .putInt(chunk.family().orElse(0))
+        .array();
   }
 
   /// The chunk of a row; none if the row is damaged. Such a chunk cannot be read, so it does not
@@ -55,7 +54,7 @@ final class ChunkRowCodec {
       int blockBytes = bytes.getInt();
       int epoch = bytes.getInt();
       long writtenAtMillis = bytes.getLong();
-      int number = bytes.hasRemaining() ? bytes.getInt() : 0;
+      int number = bytes.getInt();
       OptionalInt family = (flags & BULK) == 0 ? OptionalInt.empty() : OptionalInt.of(number);
       return new ChunkRecord(key, length, checksum, blockBytes, epoch, family, writtenAtMillis);
     } catch (BufferUnderflowException e) {

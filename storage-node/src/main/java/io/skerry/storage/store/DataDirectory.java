@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.IncarnationMemory;
 import io.skerry.storage.chunk.Space;
@@ -48,6 +49,15 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
     this.store = store;
     this.ballast = ballast;
     this.incarnation = new AtomicLong(identity.incarnation());
+  }
+
+  /// Checks the format version of a directory without modifying it.
+  ///
+  /// @throws StartRefusedException if an incompatible version wrote the directory
+  public static void requireCompatible(Path directory) throws StartRefusedException {
+    if (new IdentityFile(directory).incompatible()) {
+      throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
+    }
   }
 
   /// Opens the directory, or makes a new one if there is none.

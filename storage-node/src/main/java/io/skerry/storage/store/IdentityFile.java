@@ -14,12 +14,24 @@ import java.util.Optional;
 /// Whose data this directory holds, in a text file beside the database. Replaced as a whole and
 /// synced.
 final class IdentityFile {
-  private static final String HEADING = "skerry-storage-identity-v1";
+  private static final String PREFIX = "skerry-storage-identity-v";
+  private static final String HEADING = PREFIX + 2;
 
   private final Path file;
 
   IdentityFile(Path directory) {
     this.file = directory.resolve("identity");
+  }
+
+  /// Returns whether the file has the heading of another format version.
+  boolean incompatible() {
+    try {
+      return Files.readAllLines(file).stream()
+          .limit(1)
+          .anyMatch(line -> line.matches(PREFIX + "[0-9]+") && !line.equals(HEADING));
+    } catch (IOException e) {
+      return false; // read() handles missing and unreadable files
+    }
   }
 
   /// @throws StartRefusedException if the file is not one of ours

@@ -1,7 +1,6 @@
 package io.skerry.storage.store;
 
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -326,13 +325,6 @@ public final class RocksChunkStore implements DiskStore {
     Env.getDefault()
         .incBackgroundThreadsIfNeeded(disks, Priority.HIGH)
         .incBackgroundThreadsIfNeeded(disks, Priority.LOW);
-  }
-
-  /// Lets it write what versions below this level of the cluster could not open.
-  public void formatLevel(int level) {
-    if (level >= FormatLevel.FIFTH) {
-      database.limitFamilies(BulkFamilies.FILES_MAX);
-    }
   }
 
   /// The way of everything that may wait for this disk.

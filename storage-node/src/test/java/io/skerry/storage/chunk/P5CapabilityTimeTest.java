@@ -7,7 +7,6 @@ import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.transport.security.Revocations;
 import java.util.List;
@@ -55,8 +54,7 @@ class P5CapabilityTimeTest {
             Map.of(1, new NodeKeys(1, KEY, KEY)),
             List.of(1),
             Revocations.NONE,
-            false,
-            FormatLevel.NEWEST);
+            false);
     Capability capability =
         new Capability(
             ChunkId.of(77, 1, 5), 9, 1, ChunkOperation.READ, "alice", 4, expiresAtMillis);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -216,5 +217,21 @@ final class DiskSetTest {
     assertThrows(
         StartRefusedException.class,
         () -> DiskSet.open(spec(0, "broken", "unmounted"), Clock.systemUTC()));
+  }
+
+  @Test
+  void oneDiskOfAnotherFormatStopsTheStartBeforeAnyDiskIsModified() throws Exception {
+    Path disk = Files.createDirectory(folder.resolve("b"));
+    for (int version : new int[] {1, 3}) {
+      String identity =
+          "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
+      Path file = Files.writeString(disk.resolve("identity"), identity);
+      var refusal = assertThrows(StartRefusedException.class, () -> open("a", "b"));
+      assertEquals(FormatLevel.incompatibleData("data directory " + disk), refusal.getMessage());
+      assertEquals(identity, Files.readString(file));
+      try (Stream<Path> all = Files.walk(folder)) {
+        assertEquals(List.of(folder, folder.resolve("a"), disk, file), all.sorted().toList());
+      }
+    }
   }
 }

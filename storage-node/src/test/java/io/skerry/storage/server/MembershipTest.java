@@ -396,4 +396,12 @@ final class MembershipTest {
     assertTrue(message.contains(part), message);
     assertEquals(1, message.lines().count(), message);
   }
+
+  @Test
+  void aPreReleaseLeaderEndsTheStart() throws Exception {
+    metadata.formatLevel(0);
+    StorageServer server = kept(StorageServer.start(StorageConfig.read(folder("s1").config())));
+    StartRefusedException refusal = assertThrows(StartRefusedException.class, server::awaitReady);
+    assertTrue(refusal.toString().contains("pre-release build"), refusal::toString);
+  }
 }

@@ -10,7 +10,6 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -31,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -115,28 +113,20 @@ final class SigkillDurabilityTest {
     }
   }
 
-  /// Until then an older version must be able to open the disk.
   @Test
-  void p1_aFullFamilyIsFollowedByAnotherOnceTheClusterAllowsIt() throws Exception {
+  void p1_aFullFamilyIsFollowedByAnother() throws Exception {
     try (DataDirectory data = openData()) {
       new Fillers().fill(data.store(), Fillers.FAMILY);
     }
-    metadata.formatLevel(FormatLevel.FOURTH);
-    List<ChunkId> ids = new ArrayList<>();
+    ChunkId id;
     try (NodeProcess node = NodeProcess.ready(folder)) {
-      ids.add(write(500_000));
-      metadata.formatLevel(FormatLevel.FIFTH);
-      int beats = metadata.beats().size();
-      await().atMost(Duration.ofSeconds(60)).until(() -> metadata.beats().size() >= beats + 3);
-      ids.add(write(500_000));
+      id = write(500_000);
       node.kill();
     }
     try (DataDirectory data = openData()) {
-      for (int family = 0; family < ids.size(); family++) {
-        ChunkRecord chunk = data.store().find(new ChunkKey(4, ids.get(family))).orElseThrow();
-        assertEquals(family, chunk.family().orElseThrow());
-        Verification.verify(data.store(), chunk);
-      }
+      ChunkRecord chunk = data.store().find(new ChunkKey(4, id)).orElseThrow();
+      assertEquals(1, chunk.family().orElseThrow());
+      Verification.verify(data.store(), chunk);
     }
   }
 

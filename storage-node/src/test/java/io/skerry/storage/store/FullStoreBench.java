@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// What a large chunk costs a store that has many already (docs/benchmarks.md). Arguments: an empty
-/// directory, the format level, numbers of chunks. It is filled with {@link Fillers}; the chunks
-/// that are measured are whole.
+/// directory, numbers of chunks. It is filled with {@link Fillers}; the chunks that are measured
+/// are whole.
 final class FullStoreBench {
   private static final int BLOCK = 64 << 10;
   private static final SealedChunk CHUNK = SealedChunk.random(1, 5 * BLOCK, BLOCK);
@@ -30,10 +30,9 @@ final class FullStoreBench {
     FullStoreBench bench = new FullStoreBench();
     Fillers fillers = new Fillers();
     Path directory = Path.of(arguments[0]);
-    for (String chunks : Arrays.copyOfRange(arguments, 2, arguments.length)) {
+    for (String chunks : Arrays.copyOfRange(arguments, 1, arguments.length)) {
       try (DataDirectory data = open(directory)) {
         var _ = data.tryDirectWrites();
-        data.store().formatLevel(Integer.parseInt(arguments[1]));
         fillers.fill(data.store(), Integer.parseInt(chunks));
         System.out.printf("%8s chunks:", chunks);
         bench.measure(data.store(), 1, 8);

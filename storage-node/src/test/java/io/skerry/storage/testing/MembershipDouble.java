@@ -165,6 +165,7 @@ public final class MembershipDouble
             .setTimeMillis(System.currentTimeMillis() + aheadMillis)
             .setLeaseMillis(leaseMillis)
             .setFormatLevel(formatLevel)
+            .setCapabilityMillis(Integer.MAX_VALUE)
             .addMacKeys(
                 MacKey.newBuilder()
                     .setVersion(KEY_VERSION)

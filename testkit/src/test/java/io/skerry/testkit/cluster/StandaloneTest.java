@@ -146,6 +146,17 @@ class StandaloneTest {
     assertFalse(Files.exists(folder().resolve("cluster.yaml")));
   }
 
+  @Test
+  void aPreReleaseDirectoryIsRefusedAndLeftUnchanged() throws IOException {
+    Path file = Files.createDirectories(folder()).resolve("cluster.yaml");
+    Files.writeString(file, "cluster: old\n");
+    assertRefused("incompatible version", STORED);
+    assertEquals("cluster: old\n", Files.readString(file));
+    try (var entries = Files.list(folder())) {
+      assertEquals(List.of(file), entries.toList());
+    }
+  }
+
   private void assertRefused(String reason, Options options) {
     String line = assertThrows(LocalClusterException.class, () -> open(options)).toString();
     assertTrue(line.contains(reason), line);

@@ -34,6 +34,7 @@ public final class DevRestart implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     LocalCluster cluster = directory.cluster(shell);
+    cluster.layout().requireCompatible();
     List<ServerProcess> processes = cluster.selected(node);
     cluster.locked(
         () -> {

@@ -166,20 +166,7 @@ public final class ContentCalls {
   /// @param held what an open of it was given
   FileStatus truncate(RemotePath path, long inode, ByteString held, long size)
       throws SkerryException {
-    try {
-      FileRef proven = reference(path, inode).toBuilder().setHandle(held).build();
-      return truncate(path, inode, proven, size);
-    } catch (SkerryException e) {
-      // A service of an older version lets only the owner name a file by its number.
-      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || stat(path).inode() != inode) {
-        throw e;
-      }
-      return truncate(path, inode, path.reference(Links.FOLLOW), size);
-    }
-  }
-
-  private FileStatus truncate(RemotePath path, long inode, FileRef file, long size)
-      throws SkerryException {
+    FileRef file = reference(path, inode).toBuilder().setHandle(held).build();
     StatReply reply =
         calls.mutateFile(
             path,

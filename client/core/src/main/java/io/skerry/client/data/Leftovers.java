@@ -99,7 +99,7 @@ public final class Leftovers implements AutoCloseable {
                   .setNamespace(holder.namespace)
                   .build());
     } catch (SkerryException e) {
-      if (PASSING.contains(e.errorCode())) { // older servers do not know the call
+      if (PASSING.contains(e.errorCode())) {
         boolean unused = sendLater(holder, request);
       }
     }

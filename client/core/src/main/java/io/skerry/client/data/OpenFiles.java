@@ -100,7 +100,7 @@ public final class OpenFiles implements AutoCloseable {
   /// @param heard whether the service holds it already
   synchronized void add(Open file, int holdMillis, boolean heard) {
     if (ended || holdMillis <= 0 || file.handle().isEmpty()) {
-      return; // or the service is of an older version
+      return;
     }
     if (heard) {
       told.add(file);

@@ -74,7 +74,7 @@ final class PendingChunk {
   /// Lets the next bytes belong to another place of the file, if so many fit into the first frame.
   /// No more follow then: one byte that is alive keeps a whole chunk (ADR 0138).
   boolean jump(long place, int count) {
-    boolean fits = handle.takesJumps() && sealed.isEmpty() && count <= limit - openBytes;
+    boolean fits = sealed.isEmpty() && count <= limit - openBytes;
     if (fits) {
       jumps.add(Jump.newBuilder().setChunkOffset(openBytes).setOffset(place).build());
     }

@@ -15,7 +15,6 @@ import java.util.Optional;
 ///   written to it before the answer was made
 /// @param created whether the file was made by this open
 /// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
-/// @param takesJumps whether a chunk may hold bytes of several places
 /// @param compressor of what is written now
 /// @param allReceipts whether a chunk waits for every member of its group
 /// @param hold says to the service what is open; empty for a file that is still to be made
@@ -32,7 +31,6 @@ record WriteHandle(
     int chunkBytes,
     int minCopies,
     int inlineBytes,
-    boolean takesJumps,
     BlockCompressor compressor,
     boolean allReceipts,
     ByteString hold,
@@ -60,7 +58,6 @@ record WriteHandle(
         reply.getChunkBytes(),
         Math.max(1, reply.getMinCopies()),
         reply.getInlineBytes(),
-        reply.getTakesJumps(),
         new BlockCompressor(reply.getCompression()),
         /* allReceipts= */ false,
         reply.getHoldHandle(),
@@ -83,7 +80,6 @@ record WriteHandle(
         reply.getChunkBytes(),
         Math.max(1, reply.getMinCopies()),
         reply.getInlineBytes(),
-        /* takesJumps= */ false,
         new BlockCompressor(reply.getCompression()),
         /* allReceipts= */ false,
         ByteString.EMPTY,
@@ -114,7 +110,6 @@ record WriteHandle(
         chunkBytes,
         minCopies,
         inlineBytes,
-        takesJumps,
         compressor,
         /* allReceipts= */ true,
         hold,

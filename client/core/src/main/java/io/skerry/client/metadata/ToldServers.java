@@ -22,7 +22,7 @@ final class ToldServers implements StreamObserver<ListServersReply> {
   private final AtomicLong askedAtNanos = new AtomicLong(System.nanoTime());
   private final KnownServers known;
 
-  /// By address; of servers of an older version nothing.
+  /// By address.
   private volatile Map<String, String> sites = Map.of();
 
   ToldServers(List<String> configured, LeaderHints hints) {
@@ -82,7 +82,7 @@ final class ToldServers implements StreamObserver<ListServersReply> {
 
   @Override
   public void onError(Throwable failure) {
-    // A server of an older version, or none that answers: a later call asks again.
+    // A later call asks again.
   }
 
   @Override

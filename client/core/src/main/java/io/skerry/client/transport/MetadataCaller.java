@@ -7,7 +7,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -34,9 +33,6 @@ public final class MetadataCaller {
   private final AtomicLong calls = new AtomicLong();
   private Optional<CallLine> line = Optional.empty();
 
-  /// The server is of a version that has no streams of calls.
-  private volatile boolean without;
-
   /// @param loop the connection's own thread
   MetadataCaller(ManagedChannel channel, Executor loop) {
     this.channel = channel;
@@ -60,19 +56,12 @@ public final class MetadataCaller {
   ///   thread is interrupted, which it stays, with CANCELLED
   public <Q, R> R call(
       MethodDescriptor<Q, R> method, Q request, Optional<Behalf> behalf, long patienceMillis) {
-    if (onNames(method) && !without && calls.incrementAndGet() > CALLS_BEFORE) {
+    if (onNames(method) && calls.incrementAndGet() > CALLS_BEFORE) {
       CallLine now = line();
       if (!now.full()) {
         ByteString header =
             behalf.map(it -> ByteString.copyFrom(it.bytes())).orElse(ByteString.EMPTY);
-        try {
-          return now.call(method, request, header, patienceMillis);
-        } catch (StatusRuntimeException e) {
-          if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-            throw e;
-          }
-          without = true;
-        }
+        return now.call(method, request, header, patienceMillis);
       }
     }
     CallOptions options =

@@ -94,7 +94,7 @@ class ListedEntriesTest {
   }
 
   @Test
-  void thoseOfAnOlderServerHangOnTheDirectoryToo() {
+  void entriesDependOnTheDirectoryUnlessTheResponseExemptsIt() {
     answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
     cache.recall(List.of(5L));
     assertEquals(List.of("f6"), known());

@@ -198,7 +198,6 @@ public final class PlayedFiles extends NamespaceServiceImplBase {
             .setChunkBytes(chunkBytes)
             .setMinCopies(MIN_COPIES)
             .setInlineBytes(inlineOffered)
-            .setTakesJumps(true)
             .setCompression(compression.number());
     for (int i = 0; i < chunks; i++) {
       lastChunk++;

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.proto.rpc.NamespaceServiceGrpc.NamespaceServiceImplBase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +32,10 @@ public final class PlayedServer implements AutoCloseable {
                 });
     for (BindableService service : services) {
       builder.addService(service);
+      if (service instanceof NamespaceServiceImplBase) {
+        // A call service later in the list replaces this one.
+        builder.addService(new FakeCallService(service.bindService()));
+      }
     }
     server = builder.build().start();
     address = "127.0.0.1:" + server.getPort();

@@ -168,14 +168,4 @@ final class CallLineTest {
     assertEquals(List.of(), wrong);
     assertEquals(Thread.State.TERMINATED, caller.getState());
   }
-
-  @Test
-  void aServerWithoutSuchStreamsIsCalledAsBefore() throws Exception {
-    MutualTls tls = authority.identity(Role.METADATA, "m1");
-    try (PlayedServer old = new PlayedServer(tls.serverContext(), new PlayedNames())) {
-      for (int i = 0; i < 40; i++) {
-        assertEquals(ALONE, stat(old, 0, PATIENT));
-      }
-    }
-  }
 }

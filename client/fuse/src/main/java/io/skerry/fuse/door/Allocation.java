@@ -8,7 +8,6 @@ import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;
-import io.skerry.proto.types.ErrorCode;
 
 /// What fallocate(2) does. Room is checked and not reserved: every write makes a new chunk, so
 /// nothing that is stored ahead could take it (ADR 0105).
@@ -30,7 +29,7 @@ final class Allocation {
       requireRoom(file, end - Math.max(wanted.offset(), file.size(0)));
     }
     if ((wanted.mode() & KEEP_SIZE) == 0) {
-      extend(file, as, end);
+      file.change(as, (files, path) -> files.extend(path, end));
     }
     if (kind != 0) {
       file.change(as, (files, path) -> files.punchHole(path, wanted.offset(), wanted.length()));
@@ -48,18 +47,6 @@ final class Allocation {
     }
     if (bytes > space.contentFreeBytes()) {
       throw new FuseFailure(Errno.ENOSPC);
-    }
-  }
-
-  private static void extend(OpenedFile file, FileSystem as, long size)
-      throws SkerryException, FuseFailure {
-    try {
-      file.change(as, (files, path) -> files.extend(path, size));
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.INVALID_ARGUMENT) {
-        throw new FuseFailure(Errno.EOPNOTSUPP, "the metadata servers are too old for fallocate");
-      }
-      throw e;
     }
   }
 }

@@ -49,9 +49,6 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
     if (node.type() == FileType.DIRECTORY) {
       return path;
     }
-    if (files.stat(path).inode() != node.inode()) { // older servers know no pins
-      throw new FuseFailure(Errno.ESTALE);
-    }
     return PinnedPath.of(path, node.inode());
   }
 

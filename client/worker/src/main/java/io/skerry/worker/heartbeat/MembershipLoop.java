@@ -108,6 +108,12 @@ public final class MembershipLoop implements AutoCloseable {
   private void beat() {
     try {
       HeartbeatReply reply = leader.heartbeat(request(false));
+      Optional<String> incompatible =
+          FormatLevel.incompatibility(reply.getFormatLevel(), FormatLevel.supported());
+      if (incompatible.isPresent()) {
+        throw ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, incompatible.get());
+      }
+
       beats.incrementAndGet();
       servers.learn(reply.getServers());
       renew(reply.getCertificateChain());

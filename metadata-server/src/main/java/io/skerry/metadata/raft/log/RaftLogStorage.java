@@ -9,9 +9,9 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -26,17 +26,22 @@ public final class RaftLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogStorage.class);
 
   private final Path directory;
-  private final RaftOptions options;
   private final Consumer<Throwable> damaged;
   private final LatestEntries latest = new LatestEntries();
   private Optional<Opened> opened = Optional.empty();
 
-  /// @param options of the library, by which logs of former versions were written
   /// @param damaged is told of an entry that is no longer what was written; must not wait
-  public RaftLogStorage(Path directory, RaftOptions options, Consumer<Throwable> damaged) {
+  public RaftLogStorage(Path directory, Consumer<Throwable> damaged) {
     this.damaged = damaged;
     this.directory = directory;
-    this.options = options;
+  }
+
+  /// Returns whether a segment file has another format version.
+  ///
+  /// @param header the first bytes of the file
+  public static boolean incompatible(byte[] header) {
+    long magic = header.length < Long.BYTES ? 0 : ByteBuffer.wrap(header).getLong();
+    return magic != Segment.MAGIC && magic >>> Short.SIZE == Segment.MAGIC >>> Short.SIZE;
   }
 
   private record Opened(EntryLog log, LogEntryEncoder encoder, LogEntryDecoder decoder) {}
@@ -50,7 +55,6 @@ public final class RaftLogStorage implements LogStorage {
   @Override
   public boolean init(LogStorageOptions wanted) {
     try {
-      FormerLog.take(directory, options, wanted);
       EntryLog log = EntryLog.open(directory, Room.USUAL);
       opened =
           Optional.of(

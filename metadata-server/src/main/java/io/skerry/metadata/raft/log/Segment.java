@@ -18,7 +18,7 @@ final class Segment implements Closeable {
   /// Before the first frame: magic and version, then the log's salt.
   static final int HEADER_BYTES = 16;
 
-  static final long MAGIC = 0x534b4552_52590001L;
+  static final long MAGIC = 0x534b4552_52590002L;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10);
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// The format level that a metadata server supports, as it tells its peers with every call.
 public final class FormatHeader {
   private static final Metadata.Key<String> KEY =
-      Metadata.Key.of("skerry-format-level", Metadata.ASCII_STRING_MARSHALLER);
+      Metadata.Key.of("skerry-max-format-level", Metadata.ASCII_STRING_MARSHALLER);
   private static final Pattern LEVEL = Pattern.compile("[0-9]{1,9}");
 
   private FormatHeader() {}
@@ -20,11 +20,9 @@ public final class FormatHeader {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /// What a caller supports; the first level unless it names another.
+  /// Returns the highest level that the caller supports, or 0 if the header is missing or invalid.
   public static int of(Metadata headers) {
     String told = headers.get(KEY);
-    return told != null && LEVEL.matcher(told).matches()
-        ? Integer.parseInt(told)
-        : FormatLevel.FIRST;
+    return told != null && LEVEL.matcher(told).matches() ? Integer.parseInt(told) : 0;
   }
 }

@@ -6,8 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// What a leader adds to Raft's request to take over: for how long no delegation has been renewed.
-/// It rides in a field that Raft does not know; a server of an older version neither sends nor
-/// reads it, and then the successor waits for delegations as if they had just been renewed.
+/// It rides in a field that Raft does not know.
 final class Invitation {
   private static final int UNVOUCHED_MILLIS_FIELD = 1_001;
 

@@ -12,7 +12,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +34,7 @@ final class RaftLogStorageTest {
 
   RaftLogStorageTest(@TempDir Path folder) {
     this.folder = folder;
-    log = new RaftLogStorage(folder, new RaftOptions(), damage::add);
+    log = new RaftLogStorage(folder, damage::add);
   }
 
   @BeforeEach

@@ -1,58 +1,56 @@
 package io.skerry.proto.types;
 
-/// What all servers of a cluster must understand. A version reads and writes every level up to its
-/// newest; what belongs to a level is used only once the cluster has been raised to it (ADR 0073).
+import java.util.Optional;
+
+/// Versions of the disk and wire formats that all servers of a cluster must support. Thread-safe.
+///
+/// A server supports every level from [#INITIAL] to [#NEWEST]. To change a format, add a constant
+/// named after the feature, make it [#NEWEST], and use the feature only once `skerry upgrade
+/// --finalize` has raised the cluster to that level.
 public final class FormatLevel {
-  /// Of versions that name none.
-  public static final int FIRST = 1;
+  /// The formats of the first release.
+  public static final int INITIAL = 1;
 
-  /// Roles and sites of namespaces, metadata groups that are made later or have voters of their
-  /// own, sessions that rest.
-  public static final int SECOND = 2;
+  /// The highest level of this version.
+  public static final int NEWEST = INITIAL;
 
-  /// Sites of namespaces that change, first quotas that are counted in the background.
-  public static final int THIRD = 3;
+  /// A level without features, for testing upgrades. No release will use this number.
+  public static final int SYNTHETIC = 1_000;
 
-  /// A pause of the comparing of digests, sessions that members of placement groups wait for.
-  public static final int FOURTH = 4;
-
-  /// Further column families for the large chunks of storage nodes.
-  public static final int FIFTH = 5;
-
-  /// Commits of chunks whose bytes belong to several places of a file.
-  public static final int SIXTH = 6;
-
-  /// Fragments of contents that are bound to sites, stripes that are closed and dissolved.
-  public static final int SEVENTH = 7;
-
-  /// Namespaces whose fragments of former codings are written anew.
-  public static final int EIGHTH = 8;
-
-  /// The highest that this version has.
-  public static final int NEWEST = EIGHTH;
-
-  private static final String VARIABLE = "SKERRY_FORMAT_LEVEL";
+  /// For tests only: a server supports [#SYNTHETIC] if this environment variable is `true`.
+  public static final String SYNTHETIC_VARIABLE = "SKERRY_TEST_SYNTHETIC_FORMAT_LEVEL";
 
   private FormatLevel() {}
 
-  /// The highest that this process admits to: less than [#NEWEST] if its environment says so, to
-  /// found a cluster that older versions can join or to rehearse an upgrade.
-  ///
-  /// @throws IllegalArgumentException if the variable names no level of this version
+  /// Returns the highest level that this process supports.
   public static int supported() {
-    String wanted = System.getenv(VARIABLE);
-    for (int level = NEWEST; level >= FIRST; level--) {
-      if (wanted == null || wanted.equals(Integer.toString(level))) {
-        return level;
-      }
-    }
-    throw new IllegalArgumentException(
-        VARIABLE + " is \"" + wanted + "\"; this version has levels " + FIRST + " to " + NEWEST);
+    return Boolean.parseBoolean(System.getenv(SYNTHETIC_VARIABLE)) ? SYNTHETIC : NEWEST;
   }
 
-  /// Why a server that supports so little has no part in a cluster of this level, in one line.
-  public static String refusal(int ofCluster, int supported) {
-    return "the cluster has format level %d and this server supports %d: install a newer version"
-        .formatted(ofCluster, supported);
+  /// Returns why a server cannot be a member of a cluster, or empty if it can.
+  ///
+  /// @param clusterLevel the level of the cluster; 0 if it reported none
+  /// @param serverLevel the highest level that the server supports; 0 if it reported none
+  public static Optional<String> incompatibility(int clusterLevel, int serverLevel) {
+    if (clusterLevel < INITIAL || serverLevel < INITIAL) {
+      return Optional.of(
+          "%s runs an incompatible pre-release build of Skerry; use the same version on all servers"
+              .formatted(serverLevel < INITIAL ? "this server" : "the cluster"));
+    }
+    if (serverLevel < clusterLevel) {
+      return Optional.of(
+          "the cluster has format level %d and this server supports %d: install a newer version"
+              .formatted(clusterLevel, serverLevel));
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the error message for stored data whose header has an unsupported version.
+  ///
+  /// @param subject the file or directory, as the subject of the sentence
+  public static String incompatibleData(String subject) {
+    return subject
+        + " was written by an incompatible version of Skerry and was left unchanged;"
+        + " use that version to copy the files out, then import them into a new cluster";
   }
 }

@@ -15,7 +15,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /// Reads "host:port". Storage nodes that joined under older versions have no brackets.
+  /// Reads "host:port".
   ///
   /// @throws IllegalArgumentException if it is not that, with a message for a person
   public static HostPort parse(String text) {

@@ -1,0 +1,56 @@
+package io.skerry.metadata.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.proto.types.FormatLevel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DataFormatCheckTest {
+  @TempDir private Path data;
+
+  /// Three files as pre-release builds wrote them, and two of a future version.
+  @ParameterizedTest
+  @CsvSource({
+    "group-0/state/identity, 0a0263311807",
+    "group-1/snapshot/snapshot_9/identity, 0a02633110011807",
+    "group-1/log/segment-3.log, 534b4552525900010000000000000007",
+    "group-0/state/identity, 00030a0263311807",
+    "group-1/log/segment-3.log, 534b4552525900030000000000000007"
+  })
+  void anotherFormatIsRefusedAndLeftUnchanged(String name, String hex) throws Exception {
+    Path file = write(name, HexFormat.of().parseHex(hex));
+
+    Refusal refusal = assertThrows(Refusal.class, () -> DataLock.take(data));
+
+    assertEquals(FormatLevel.incompatibleData("data directory " + data), refusal.getMessage());
+    assertEquals(hex, HexFormat.of().formatHex(Files.readAllBytes(file)));
+    try (Stream<Path> all = Files.walk(data)) {
+      assertEquals(List.of(file), all.filter(Files::isRegularFile).toList());
+    }
+  }
+
+  @Test
+  void currentAndDamagedFilesAreNotMistakenForAnotherFormat() throws Exception {
+    write("group-0/state/identity", new GroupIdentity("c1", 0, 7).encode());
+    write("group-1/state/identity", new byte[16]);
+    write("group-1/log/segment-0.log", new byte[16]);
+    write("group-1/log/segment-1.log", new byte[0]);
+    DataLock.take(data).close();
+  }
+
+  private Path write(String name, byte[] bytes) throws Exception {
+    Path file = data.resolve(name);
+    Files.createDirectories(file.resolve("..").normalize());
+    return Files.write(file, bytes);
+  }
+}
