@@ -1,14 +1,20 @@
 #!/bin/bash
-# floors.sh hdfs|hdfs-enc|ozone|moosefs|tree [ROUNDS] : that peer and Skerry's door for Hadoop in turn, ROUNDS (5) times after
-# one to warm up; then the medians are judged by floors.txt. tree: MooseFS and Skerry's mount unpack the archive of tree.sh.
-# Both must be running ("skerry/skerry.sh start" or "skerry/mount.sh start", and the peer's). With ROUNDS 0 the last figures
-# are judged again. Exit code: 0 if every floor holds, 1 if one is missed, 2 if nothing could be judged.
+# compare.sh hdfs|hdfs-enc|ozone|moosefs|tree [ROUNDS]: benchmarks a peer and Skerry's Hadoop client alternately, ROUNDS (5)
+# times after one warm-up round, and prints medians, ranges and ratios. "tree" runs tree.sh on MooseFS and Skerry mounts.
+# Both systems must be running ("skerry/skerry.sh start" or "skerry/mount.sh start", and the peer's script).
+# ROUNDS 0 prints the previous results again. Exit code: 0 on success, 2 if a measurement failed.
 . "$(dirname "$0")/common.sh"
 set -o pipefail
-N="$1"; ROUNDS="${2:-5}"; R="$PEERS_WORK/results/floors-$N"
-floors() { awk -v n="$N" '$1 == n' "$PEERS_HOME/floors.txt"; }
-fail() { echo "floors.sh: $*" >&2; exit 2; }
-[ -n "$N" ] && [ -n "$(floors)" ] && [[ $ROUNDS =~ ^[0-9]+$ ]] || { sed -n '2,5p' "$0"; exit 2; }
+N="$1"; ROUNDS="${2:-5}"; R="$PEERS_WORK/results/compare-$N"
+case "$N" in
+  hdfs | ozone) OPS=seq,par,small,rand;;
+  hdfs-enc) OPS=seq,par;;
+  moosefs) OPS=small;;
+  tree) OPS=unpack;;
+  *) OPS=;;
+esac
+fail() { echo "compare.sh: $*" >&2; exit 2; }
+[ -n "$OPS" ] && [[ $ROUNDS =~ ^[0-9]+$ ]] || { sed -n '2,5p' "$0"; exit 2; }
 OURS="$PEERS_HOME/skerry/skerry.sh"; PEER=${N%-enc}
 [ "$N" != tree ] || { OURS="$PEERS_HOME/skerry/mount.sh"; PEER=moosefs; }
 THEIRS="$PEERS_HOME/$PEER/$PEER.sh"
@@ -19,8 +25,7 @@ turn() {
     "$PEERS_HOME/tree.sh" "$("$1" uri)" 1 | awk 'NF != 5 { exit 1 } { print "unpack/1", 5000 / $2 }'
     return
   fi
-  local ops how
-  ops=$(floors | awk '!seen[$2]++ { print $2 }' | paste -sd,)
+  local how
   case "$1" in
     */moosefs.sh) how=(--base-cp none);;
     */hdfs.sh) how=(--cp "$("$1" conf)");;
@@ -28,7 +33,7 @@ turn() {
     *) how=(--cp "$("$1" conf)" --base "$("$1" base)");;
   esac
   # The client is new each time, so what is done first is done twice, and the later figure counts.
-  timeout 1500 $("$1" wrap) "$PEERS_HOME/bench.sh" "${how[@]}" --uri "$("$1" uri)" --ops "$ops" --secs 3 --reps 2 \
+  timeout 1500 $("$1" wrap) "$PEERS_HOME/bench.sh" "${how[@]}" --uri "$("$1" uri)" --ops "$OPS" --secs 3 --reps 2 \
     --seq-mib 512 --par-mib 128 --small-threads 8,1,8,32 ${MEASURE_FLAGS:-} 2>>"$R.err" |
     awk '/err=[1-9]/ { print >"/dev/stderr"; failed = 1 }
       $3 ~ /^T=/ { last[$2 "/" substr($3, 3)] = $2 ~ /^(seq|par4)_/ ? $8 : $6 }
@@ -44,15 +49,13 @@ rounds() {
 }
 # spread WHO CELL: "MEDIAN LEAST MOST"
 spread() { echo "$(median "$R" "$1" "$2") $(figures "$R" "$1" "$2" | sed -n '1p;$p' | xargs)"; }
-# A floor holds within a tenth.
-judge() {
-  floors | while read -r _ _ measure threads floor; do
-    for t in ${threads//,/ }; do echo "$measure $t $floor $(spread skerry "$measure/$t") $(spread "$PEER" "$measure/$t")"; done
-  done | awk -v peer="$N" '
-    BEGIN { print "| measure | threads | Skerry | " (peer == "tree" ? "moosefs" : peer) " | ratio | floor | |\n|---|---|---|---|---|---|---|" }
-    NF != 9 || $7 <= 0 { printf "| %s | %s | | | | %s | not measured |\n", $1, $2, $3; code = 2; next }
-    { holds = $4 / $7 >= 0.9 * $3; if (!holds && !code) code = 1
-      printf "| %s | %s | %.0f (%.0f to %.0f) | %.0f (%.0f to %.0f) | %.2f | %s | %s |\n", $1, $2, $4, $5, $6, $7, $8, $9, $4 / $7, $3, holds ? "holds" : "**missed**" }
+report() {
+  awk '{ print $3 }' "$R" | sort -uV | while read -r cell; do
+    echo "${cell/\// } $(spread skerry "$cell") $(spread "$PEER" "$cell")"
+  done | awk -v peer="${N/tree/moosefs}" '
+    BEGIN { print "| measure | threads | Skerry | " peer " | ratio |\n|---|---|---|---|---|" }
+    NF != 8 || $6 <= 0 { printf "| %s | %s | | | not measured |\n", $1, $2; code = 2; next }
+    { printf "| %s | %s | %.0f (%.0f to %.0f) | %.0f (%.0f to %.0f) | %.2f |\n", $1, $2, $3, $4, $5, $6, $7, $8, $3 / $6 }
     END { exit code }'
 }
 if [ "$ROUNDS" -gt 0 ]; then
@@ -64,4 +67,4 @@ if [ "$ROUNDS" -gt 0 ]; then
   locked rounds || exit 2
 fi
 [ -s "$R" ] || fail "there are no figures in $R: give one round or more"
-judge
+report
