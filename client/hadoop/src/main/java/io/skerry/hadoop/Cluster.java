@@ -17,7 +17,7 @@ record Cluster(
     long blockBytes) {
 
   /// @param uri scheme and authority
-  static Cluster of(ClusterFileSystem owner, URI uri, Settings settings) throws IOException {
+  static Cluster of(SkerryFileSystem owner, URI uri, Settings settings) throws IOException {
     long blockBytes = settings.blockBytes();
     ClusterPaths paths = new ClusterPaths(uri, settings.root());
     Connection connection = new Connection(owner, settings.clientConfig());

@@ -17,10 +17,10 @@ final class Content {
   private static final int READ_BY_OTHERS = 044;
   private static final int TRIES = 4;
 
-  private final ClusterFileSystem owner;
+  private final SkerryFileSystem owner;
   private final FileSystem files;
 
-  Content(ClusterFileSystem owner, FileSystem files) {
+  Content(SkerryFileSystem owner, FileSystem files) {
     this.owner = owner;
     this.files = files;
   }

@@ -18,15 +18,15 @@ import org.apache.hadoop.fs.Path;
 final class SkerryBulkDelete implements BulkDelete {
   static final int PAGE_SIZE = 100;
 
-  private final ClusterFileSystem files;
+  private final SkerryFileSystem files;
   private final Path base;
 
   /// Answers the interface itself, so that Java need not load it to verify the caller.
-  static BulkDelete of(ClusterFileSystem files, Path base) {
+  static BulkDelete of(SkerryFileSystem files, Path base) {
     return new SkerryBulkDelete(files, base);
   }
 
-  private SkerryBulkDelete(ClusterFileSystem files, Path base) {
+  private SkerryBulkDelete(SkerryFileSystem files, Path base) {
     this.files = files;
     this.base = base;
   }

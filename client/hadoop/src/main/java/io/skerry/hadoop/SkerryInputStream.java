@@ -33,7 +33,7 @@ final class SkerryInputStream extends FSInputStream
         IOStatisticsSource {
   private static final int PIECE_BYTES = 1 << 20;
 
-  private final ClusterFileSystem owner;
+  private final SkerryFileSystem owner;
   private final FileReader reader;
   private final ReadCursor cursor;
   private final FileSystem.Statistics statistics;
@@ -50,7 +50,7 @@ final class SkerryInputStream extends FSInputStream
 
   /// @param owner is not closed by the collector while this is in use
   SkerryInputStream(
-      ClusterFileSystem owner,
+      SkerryFileSystem owner,
       FileReader reader,
       ReadPolicy policy,
       FileSystem.Statistics statistics) {

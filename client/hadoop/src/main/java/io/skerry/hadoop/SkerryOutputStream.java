@@ -19,7 +19,7 @@ import org.apache.hadoop.fs.statistics.impl.IOStatisticsStore;
 final class SkerryOutputStream extends OutputStream
     implements Syncable, StreamCapabilities, IOStatisticsSource {
   /// Kept while this is open, so that its connection is not closed by the collector.
-  private final ClusterFileSystem owner;
+  private final SkerryFileSystem owner;
 
   private final FileWriter writer;
   private final IOStatisticsStore counters =
@@ -31,7 +31,7 @@ final class SkerryOutputStream extends OutputStream
           .build();
   private volatile boolean closed;
 
-  SkerryOutputStream(ClusterFileSystem owner, FileWriter writer) {
+  SkerryOutputStream(SkerryFileSystem owner, FileWriter writer) {
     this.owner = owner;
     this.writer = writer;
   }

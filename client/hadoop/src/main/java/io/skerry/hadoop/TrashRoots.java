@@ -13,11 +13,11 @@ import org.apache.hadoop.security.AccessControlException;
 /// its own, `/NAMESPACE/.Trash/USER`; where the file system is within one namespace, it is Hadoop's
 /// usual place in the home directory.
 final class TrashRoots {
-  private final ClusterFileSystem owner;
+  private final SkerryFileSystem owner;
   private final ClusterPaths paths;
   private final String user;
 
-  TrashRoots(ClusterFileSystem owner, ClusterPaths paths, String user) {
+  TrashRoots(SkerryFileSystem owner, ClusterPaths paths, String user) {
     this.owner = owner;
     this.paths = paths;
     this.user = user;

@@ -3,6 +3,7 @@ package io.skerry.metadata.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import io.skerry.metadata.codec.GroupIdentity;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,7 +49,7 @@ public final class GroupReplica implements AutoCloseable {
   private final CommitLoop loop;
   private final DiskReserve reserve;
   private final LeaseBook lease;
-  private final ReplicaReads reads;
+  private final ReadBarrier barrier;
   private final Succession succession;
   private volatile boolean closed;
 
@@ -63,8 +65,7 @@ public final class GroupReplica implements AutoCloseable {
         new CommitLoop(identity, store, holds, waiters, node, events.replies(), events::fatal);
     this.reserve = new DiskReserve(settings.directory(), settings.minFreeBytes());
     this.lease = lease(settings);
-    this.reads =
-        new ReplicaReads(settings, store, events, new ReadBarrier(node, lease), this::refusal);
+    this.barrier = new ReadBarrier(node, lease);
     this.succession = new Succession(settings, node, events, loop, lease);
     events.attach(loop, lease);
   }
@@ -249,7 +250,7 @@ public final class GroupReplica implements AutoCloseable {
 
   /// Whether this replica leads and nobody else can at this moment, so that it may delegate.
   public boolean vouches() {
-    return reads.vouches(loop.term());
+    return !closed && barrier.vouches(standing(loop.term()));
   }
 
   /// What the commit loop has done while this replica led.
@@ -261,34 +262,40 @@ public final class GroupReplica implements AutoCloseable {
   /// this one leads under a lease. Fails with {@link RefusedException} if the leader cannot be
   /// reached in time. The caller closes the view.
   public CompletableFuture<View> linearizableView() {
-    return reads.linearizable(loop.term());
+    return viewAfterBarrier(loop.term());
   }
 
   /// The same if it needs no waiting: this replica leads under a lease, and what is applied here is
   /// all that is committed.
   public Optional<View> leasedView() {
-    return reads.leased(loop.term());
+    return !closed && barrier.passed(standing(loop.term()))
+        ? Optional.of(appliedView())
+        : Optional.empty();
   }
 
   /// The rows with everything that was committed so long ago, on any replica, if that needs no
   /// waiting.
   public Optional<View> recentView(Duration age) {
-    return reads.recent(loop.term(), age);
+    Optional<View> now = leasedView();
+    Duration patience = Duration.ofMillis(settings.readTimeoutMillis());
+    return now.isEmpty() && !closed && barrier.passed(standing(loop.term()), age, patience)
+        ? Optional.of(appliedView())
+        : now;
   }
 
   /// A linearizable view that rests on no clock: a majority is asked.
   public CompletableFuture<View> confirmedView() {
-    return reads.linearizable(/* leading= */ 0);
+    return viewAfterBarrier(/* leading= */ 0);
   }
 
   /// The rows as they are here, possibly behind. The caller closes the view.
   public View appliedView() {
-    return reads.applied();
+    return new AppliedView(store.view());
   }
 
   /// How reads were answered here.
   public ReadCounts reads() {
-    return reads.counts();
+    return barrier.counts();
   }
 
   /// Calls back, on a thread of this group, when this replica begins to take commands; at once if
@@ -325,9 +332,8 @@ public final class GroupReplica implements AutoCloseable {
       return;
     }
     closed = true;
-    reads.close();
     loop.close();
-    if (Shutdown.within(STOP_TIMEOUT, node)) {
+    if (stopNode(STOP_TIMEOUT)) {
       store.close();
     } else {
       LOG.error("group {} does not stop; its state is left open", settings.group());
@@ -355,8 +361,7 @@ public final class GroupReplica implements AutoCloseable {
         succession, () -> node.init(NodeTuning.options(settings, options, machine, vote)))) {
       closed = true;
       loop.close();
-      if (!Shutdown.within(
-          ABANDON_TIMEOUT, node)) { // JRaft waits for parts that it has not started
+      if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for parts that it has not started
         LOG.debug("group {}: the refused node is not waited for", settings.group());
       }
       events.close();
@@ -386,5 +391,76 @@ public final class GroupReplica implements AutoCloseable {
 
   private static PeerId self(GroupSettings settings) {
     return NodeTuning.peer(settings.self());
+  }
+
+  /// With everything that was committed when this was called, on any replica.
+  ///
+  /// @param leading the term in which this replica leads and takes commands; 0 if it does not
+  private CompletableFuture<View> viewAfterBarrier(long leading) {
+    CompletableFuture<View> answer = new CompletableFuture<>();
+    if (closed) {
+      answer.completeExceptionally(refusal(ErrorCode.RETRY, "this server is stopping"));
+      return answer;
+    }
+    ReadBarrier.Standing standing = standing(leading);
+    if (barrier.passed(standing)) {
+      completeRead(answer, Status.OK());
+      return answer;
+    }
+    barrier.pass(standing, status -> events.replies().execute(() -> completeRead(answer, status)));
+    return answer
+        .orTimeout(settings.readTimeoutMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(this::readFailed);
+  }
+
+  private ReadBarrier.Standing standing(long leading) {
+    return new ReadBarrier.Standing(leading, events.others(), store.appliedIndex());
+  }
+
+  private View readFailed(Throwable failure) {
+    throw failure instanceof RefusedException known
+        ? known
+        : refusal(ErrorCode.RETRY, "the leader has not answered in time");
+  }
+
+  private void completeRead(CompletableFuture<View> answer, Status status) {
+    if (!status.isOk()) {
+      answer.completeExceptionally(
+          refusal(ErrorCode.RETRY, "no read barrier from the leader: " + status.getErrorMsg()));
+      return;
+    }
+    View view;
+    try {
+      view = appliedView();
+    } catch (RuntimeException e) {
+      LOG.error("group {}: the state cannot be read", settings.group(), e);
+      answer.completeExceptionally(refusal(ErrorCode.INTERNAL, "the state cannot be read"));
+      return;
+    }
+    if (!answer.complete(view)) {
+      view.close(); // the caller did not wait
+    }
+  }
+
+  /// Stops the Raft node with a timeout, which JRaft does not offer.
+  ///
+  /// @return whether it has stopped in time
+  private boolean stopNode(Duration timeout) {
+    node.shutdown();
+    Thread waiter = Thread.ofPlatform().daemon().name("raft-join").start(this::awaitNodeStopped);
+    try {
+      return waiter.join(timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private void awaitNodeStopped() {
+    try {
+      node.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

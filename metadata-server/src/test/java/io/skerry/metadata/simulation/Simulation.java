@@ -19,6 +19,7 @@ import io.skerry.metadata.command.RequestKey;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.Submission;
 import io.skerry.metadata.command.TrimFeed;
+import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Detached;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.HeldChunk;
@@ -326,8 +327,7 @@ final class Simulation {
     backups.next(scene.store(), scene.nowMillis()).ifPresent(this::service);
     if (random.nextInt(4) == 0) {
       service(
-          new PurgeStep(
-              scene.tick(), 16 + random.nextInt(30), RandomPurge.start(random, scene.store())));
+          new PurgeStep(scene.tick(), 16 + random.nextInt(30), randomPurgeStart(scene.store())));
     }
     if (random.nextInt(5) == 0) {
       for (Garbage garbage : scene.store().all(Garbage.class)) {
@@ -386,5 +386,19 @@ final class Simulation {
 
   private static long id(Outcome outcome) {
     return ((Outcome.Done) outcome).ids().get(0);
+  }
+
+  private PurgeStep.Start randomPurgeStart(MemoryStore store) {
+    List<Detached> detached = store.all(Detached.class);
+    if (detached.isEmpty() || random.nextBoolean()) {
+      return PurgeStep.Start.BEGINNING;
+    }
+    Detached row = detached.get(random.nextInt(detached.size()));
+    List<Dentry> entries = store.scan(Dentry.of(row.namespace(), row.inode()), 100);
+    return new PurgeStep.Start(
+        row.sequence(),
+        entries.isEmpty() || random.nextBoolean()
+            ? Optional.empty()
+            : Optional.of(entries.get(random.nextInt(entries.size())).name()));
   }
 }
