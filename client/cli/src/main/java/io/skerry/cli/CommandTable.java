@@ -1,74 +1,19 @@
 package io.skerry.cli;
 
-import io.skerry.cli.admin.BackupAccept;
 import io.skerry.cli.admin.BackupCommand;
-import io.skerry.cli.admin.BackupCreate;
-import io.skerry.cli.admin.BackupList;
-import io.skerry.cli.admin.BackupRelease;
 import io.skerry.cli.admin.ExplainCommand;
 import io.skerry.cli.admin.FsckCommand;
 import io.skerry.cli.admin.GroupCommand;
-import io.skerry.cli.admin.GroupCreate;
-import io.skerry.cli.admin.GroupList;
-import io.skerry.cli.admin.GroupShow;
 import io.skerry.cli.admin.HealthCommand;
 import io.skerry.cli.admin.JobCommand;
-import io.skerry.cli.admin.JobList;
-import io.skerry.cli.admin.JobPause;
-import io.skerry.cli.admin.JobResume;
-import io.skerry.cli.admin.KeyAdd;
 import io.skerry.cli.admin.KeyCommand;
-import io.skerry.cli.admin.KeyDrop;
-import io.skerry.cli.admin.KeyErase;
-import io.skerry.cli.admin.KeyList;
-import io.skerry.cli.admin.KeyRotate;
-import io.skerry.cli.admin.KeyShow;
 import io.skerry.cli.admin.NamespaceCommand;
-import io.skerry.cli.admin.NamespaceCreate;
-import io.skerry.cli.admin.NamespaceGrant;
-import io.skerry.cli.admin.NamespaceList;
-import io.skerry.cli.admin.NamespaceRecode;
-import io.skerry.cli.admin.NamespaceSet;
-import io.skerry.cli.admin.NamespaceShow;
 import io.skerry.cli.admin.NodeCommand;
-import io.skerry.cli.admin.NodeDrain;
-import io.skerry.cli.admin.NodeLearner;
-import io.skerry.cli.admin.NodeList;
-import io.skerry.cli.admin.NodeMaintenance;
-import io.skerry.cli.admin.NodeRemove;
-import io.skerry.cli.admin.NodeResume;
-import io.skerry.cli.admin.NodeRevoke;
-import io.skerry.cli.admin.NodeShow;
-import io.skerry.cli.admin.NodeVoter;
 import io.skerry.cli.admin.TokenCommand;
-import io.skerry.cli.admin.TokenCreate;
-import io.skerry.cli.admin.TokenList;
-import io.skerry.cli.admin.TokenRevoke;
-import io.skerry.cli.admin.TokenShow;
 import io.skerry.cli.admin.UpgradeCommand;
-import io.skerry.cli.admin.UserActFor;
 import io.skerry.cli.admin.UserCommand;
-import io.skerry.cli.admin.UserCreate;
-import io.skerry.cli.admin.UserGroups;
-import io.skerry.cli.admin.UserList;
-import io.skerry.cli.admin.UserRevoke;
-import io.skerry.cli.admin.UserShow;
 import io.skerry.cli.bench.BenchCommand;
-import io.skerry.cli.bench.BenchIo;
-import io.skerry.cli.bench.BenchMeta;
-import io.skerry.cli.bench.BenchSmall;
-import io.skerry.cli.dev.DevAdd;
 import io.skerry.cli.dev.DevCommand;
-import io.skerry.cli.dev.DevFailover;
-import io.skerry.cli.dev.DevKill;
-import io.skerry.cli.dev.DevPartition;
-import io.skerry.cli.dev.DevPause;
-import io.skerry.cli.dev.DevRestart;
-import io.skerry.cli.dev.DevResume;
-import io.skerry.cli.dev.DevStart;
-import io.skerry.cli.dev.DevStatus;
-import io.skerry.cli.dev.DevStop;
-import io.skerry.cli.dev.DevWipe;
 import io.skerry.cli.dev.WarmCommand;
 import io.skerry.cli.file.CatCommand;
 import io.skerry.cli.file.ChangeModeCommand;
@@ -90,270 +35,165 @@ import io.skerry.cli.file.StatCommand;
 import io.skerry.cli.file.TailCommand;
 import io.skerry.cli.file.TouchCommand;
 import io.skerry.cli.file.TrashCommand;
-import io.skerry.cli.file.TrashEmpty;
-import io.skerry.cli.file.TrashList;
-import io.skerry.cli.file.TrashRestore;
 import io.skerry.cli.file.WatchCommand;
 import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
-import io.skerry.cli.setup.BackupRestore;
-import io.skerry.cli.setup.BackupSalvage;
 import io.skerry.cli.setup.CertifyCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
-import io.skerry.cli.setup.NodeSimulate;
 import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// All commands by name, in the order of the help. Only the one that is asked for is loaded:
-/// reading the annotations of all would take longer than most commands do.
+/// The top-level commands, grouped by task in the order of `skerry --help`.
+///
+/// Only the requested command is instantiated, because reading the annotations of all commands
+/// takes longer than most commands run. A command declares its subcommands in its `@Command`
+/// annotation; each of them needs a public constructor that takes the {@link Shell}.
 final class CommandTable {
   private static final String VERSION = "skerry 0.1.0";
 
-  /// Second names, which the commands declare as aliases, and what they stand for.
+  /// Maps the aliases that commands declare to their primary names.
   private static final Map<String, String> ALIASES = Map.of("umount", "unmount");
 
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group(
+              "Getting started",
+              List.of(
+                  new Entry("quickstart", CommandTable::quickstart),
+                  new Entry("completion", CompletionCommand::new))),
+          new Group(
+              "Files",
+              List.of(
+                  new Entry("ls", ListCommand::new),
+                  new Entry("stat", StatCommand::new),
+                  new Entry("cat", CatCommand::new),
+                  new Entry("tail", TailCommand::new),
+                  new Entry("mv", MoveCommand::new),
+                  new Entry("rm", RemoveCommand::new),
+                  new Entry("mkdir", MakeDirectoryCommand::new),
+                  new Entry("touch", TouchCommand::new),
+                  new Entry("ln", LinkCommand::new),
+                  new Entry("readlink", ReadLinkCommand::new),
+                  new Entry("chmod", ChangeModeCommand::new),
+                  new Entry("chown", ChangeOwnerCommand::new),
+                  new Entry("getfacl", GetAclCommand::new),
+                  new Entry("setfacl", SetAclCommand::new),
+                  new Entry("du", DiskUsageCommand::new),
+                  new Entry("df", DiskFreeCommand::new),
+                  new Entry("quota", QuotaCommand::new),
+                  new Entry("find", FindCommand::new),
+                  new Entry("checksum", ChecksumCommand::new),
+                  new Entry("watch", WatchCommand::new),
+                  new Entry("trash", _ -> new TrashCommand()))),
+          new Group(
+              "Transfers",
+              List.of(
+                  new Entry("put", PutCommand::new),
+                  new Entry("get", GetCommand::new),
+                  new Entry("cp", CopyCommand::new))),
+          new Group(
+              "Mount",
+              List.of(
+                  new Entry("mount", MountCommand::new),
+                  new Entry("unmount", UnmountCommand::new))),
+          new Group(
+              "Namespaces and access",
+              List.of(
+                  new Entry("namespace", _ -> new NamespaceCommand()),
+                  new Entry("user", _ -> new UserCommand()),
+                  new Entry("group", _ -> new GroupCommand()),
+                  new Entry("token", _ -> new TokenCommand()),
+                  new Entry("key", _ -> new KeyCommand()))),
+          new Group(
+              "Cluster operations",
+              List.of(
+                  new Entry("health", HealthCommand::new),
+                  new Entry("explain", ExplainCommand::new),
+                  new Entry("node", _ -> new NodeCommand()),
+                  new Entry("job", _ -> new JobCommand()),
+                  new Entry("fsck", FsckCommand::new),
+                  new Entry("backup", _ -> new BackupCommand()),
+                  new Entry("upgrade", UpgradeCommand::new))),
+          new Group(
+              "Servers and setup",
+              List.of(
+                  new Entry("init", InitCommand::new),
+                  new Entry("join", JoinCommand::new),
+                  new Entry("server", ServerCommand::new),
+                  new Entry("certify", CertifyCommand::new),
+                  new Entry("warm", CommandTable::warm))),
+          new Group(
+              "Development",
+              List.of(
+                  new Entry("dev", _ -> new DevCommand()),
+                  new Entry("bench", _ -> new BenchCommand()))));
+
+  private record Group(String title, List<Entry> entries) {}
+
+  private record Entry(String name, Function<Shell, Object> constructor) {}
+
   private final Shell shell;
-  private final Map<String, Function<Shell, CommandLine>> commands = new LinkedHashMap<>();
 
   CommandTable(Shell shell) {
     this.shell = shell;
-    one(
-        "quickstart",
-        handed ->
-            new QuickstartCommand(handed, (inner, words) -> new CommandLineRun(inner).run(words)));
-    transfers();
-    files();
-    mounts();
-    administration();
-    nodes();
-    jobs();
-    backups();
-    keys();
-    setup();
-    dev();
-    bench();
-    one("completion", CompletionCommand::new);
   }
 
-  /// A parser that knows the command these arguments ask for, or all of them when that is not
-  /// plain.
+  /// Returns a parser for the command that the first argument names, or for all commands if it
+  /// names none.
   CommandLine commandLine(String... arguments) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new SkerryCommand(shell.globals()));
     spec.version(VERSION);
-    CommandLine line = new CommandLine(spec);
-    Arrays.stream(arguments)
-        .filter(name -> commands.containsKey(named(name)))
-        .findFirst()
-        .filter(name -> plain(name, arguments))
-        .map(CommandTable::named)
-        .ifPresentOrElse(
-            name -> add(line, name), () -> commands.keySet().forEach(n -> add(line, n)));
-    return line;
-  }
+    CommandLine root = new CommandLine(spec);
+    root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+    root.getHelpSectionMap()
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTable::groupedCommandList);
 
-  private static String named(String name) {
-    return ALIASES.getOrDefault(name, name);
-  }
-
-  /// Whether the name is the first argument, where it cannot be anything else.
-  private static boolean plain(String name, String... arguments) {
-    return arguments[0].equals(name);
-  }
-
-  private void add(CommandLine line, String name) {
-    Function<Shell, CommandLine> command = commands.get(name);
-    if (command != null) {
-      line.addSubcommand(name, command.apply(shell));
+    String name = arguments.length == 0 ? "" : ALIASES.getOrDefault(arguments[0], arguments[0]);
+    List<Entry> all = GROUPS.stream().flatMap(group -> group.entries().stream()).toList();
+    List<Entry> requested = all.stream().filter(entry -> entry.name().equals(name)).toList();
+    for (Entry entry : requested.isEmpty() ? all : requested) {
+      root.addSubcommand(
+          entry.name(), new CommandLine(entry.constructor().apply(shell), this::instantiate));
     }
+    return root;
   }
 
-  private void one(String name, Function<Shell, Object> command) {
-    commands.put(name, handed -> new CommandLine(command.apply(handed)));
+  private <T> T instantiate(Class<T> type) throws Exception {
+    return type.isAnnotationPresent(Command.class)
+        ? type.getConstructor(Shell.class).newInstance(shell)
+        : CommandLine.defaultFactory().create(type);
   }
 
-  private void files() {
-    one("ls", ListCommand::new);
-    one("stat", StatCommand::new);
-    one("cat", CatCommand::new);
-    one("tail", TailCommand::new);
-    one("mv", MoveCommand::new);
-    one("rm", RemoveCommand::new);
-    one("mkdir", MakeDirectoryCommand::new);
-    one("touch", TouchCommand::new);
-    one("ln", LinkCommand::new);
-    one("readlink", ReadLinkCommand::new);
-    one("chmod", ChangeModeCommand::new);
-    one("chown", ChangeOwnerCommand::new);
-    one("getfacl", GetAclCommand::new);
-    one("setfacl", SetAclCommand::new);
-    one("du", DiskUsageCommand::new);
-    one("df", DiskFreeCommand::new);
-    one("quota", QuotaCommand::new);
-    one("find", FindCommand::new);
-    one("checksum", ChecksumCommand::new);
-    one("watch", WatchCommand::new);
-    commands.put(
-        "trash",
-        handed ->
-            new CommandLine(new TrashCommand())
-                .addSubcommand("list", new TrashList(handed))
-                .addSubcommand("restore", new TrashRestore(handed))
-                .addSubcommand("empty", new TrashEmpty(handed)));
+  private static String groupedCommandList(Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Group group : GROUPS) {
+      List<String> names = group.entries().stream().map(Entry::name).toList();
+      Map<String, Help> commands = new LinkedHashMap<>(help.subcommands());
+      commands.values().removeIf(command -> !names.contains(command.commandSpec().name()));
+      text.append(help.createHeading("%n%s:%n", group.title())).append(help.commandList(commands));
+    }
+    return text.toString();
   }
 
-  private void mounts() {
-    one("mount", MountCommand::new);
-    one("unmount", UnmountCommand::new);
+  private static QuickstartCommand quickstart(Shell shell) {
+    return new QuickstartCommand(shell, (inner, words) -> new CommandLineRun(inner).run(words));
   }
 
-  private void transfers() {
-    one("put", PutCommand::new);
-    one("get", GetCommand::new);
-    one("cp", CopyCommand::new);
-  }
-
-  private void administration() {
-    one("health", HealthCommand::new);
-    one("explain", ExplainCommand::new);
-    one("fsck", FsckCommand::new);
-    one("upgrade", UpgradeCommand::new);
-    commands.put(
-        "namespace",
-        handed ->
-            new CommandLine(new NamespaceCommand())
-                .addSubcommand("list", new NamespaceList(handed))
-                .addSubcommand("create", new NamespaceCreate(handed))
-                .addSubcommand("show", new NamespaceShow(handed))
-                .addSubcommand("grant", new NamespaceGrant(handed))
-                .addSubcommand("set", NamespaceSet.commandLine(handed))
-                .addSubcommand("recode", new NamespaceRecode(handed)));
-    commands.put(
-        "user",
-        handed ->
-            new CommandLine(new UserCommand())
-                .addSubcommand("list", new UserList(handed))
-                .addSubcommand("show", new UserShow(handed))
-                .addSubcommand("create", new UserCreate(handed))
-                .addSubcommand("groups", new UserGroups(handed))
-                .addSubcommand("revoke", new UserRevoke(handed))
-                .addSubcommand("act-for", new UserActFor(handed)));
-    commands.put(
-        "group",
-        handed ->
-            new CommandLine(new GroupCommand())
-                .addSubcommand("list", new GroupList(handed))
-                .addSubcommand("show", new GroupShow(handed))
-                .addSubcommand("create", new GroupCreate(handed)));
-    commands.put(
-        "token",
-        handed ->
-            new CommandLine(new TokenCommand())
-                .addSubcommand("create", new TokenCreate(handed))
-                .addSubcommand("list", new TokenList(handed))
-                .addSubcommand("show", new TokenShow(handed))
-                .addSubcommand("revoke", new TokenRevoke(handed)));
-  }
-
-  private void nodes() {
-    commands.put(
-        "node",
-        handed ->
-            new CommandLine(new NodeCommand())
-                .addSubcommand("list", new NodeList(handed))
-                .addSubcommand("show", new NodeShow(handed))
-                .addSubcommand("drain", new NodeDrain(handed))
-                .addSubcommand("maintenance", new NodeMaintenance(handed))
-                .addSubcommand("resume", new NodeResume(handed))
-                .addSubcommand("learner", new NodeLearner(handed))
-                .addSubcommand("voter", new NodeVoter(handed))
-                .addSubcommand("revoke", new NodeRevoke(handed))
-                .addSubcommand("remove", new NodeRemove(handed))
-                .addSubcommand("simulate", new NodeSimulate(handed)));
-  }
-
-  private void jobs() {
-    commands.put(
-        "job",
-        handed ->
-            new CommandLine(new JobCommand())
-                .addSubcommand("list", new JobList(handed))
-                .addSubcommand("pause", new JobPause(handed))
-                .addSubcommand("resume", new JobResume(handed)));
-  }
-
-  private void backups() {
-    commands.put(
-        "backup",
-        handed ->
-            new CommandLine(new BackupCommand())
-                .addSubcommand("create", new BackupCreate(handed))
-                .addSubcommand("list", new BackupList(handed))
-                .addSubcommand("release", new BackupRelease(handed))
-                .addSubcommand("salvage", new BackupSalvage(handed))
-                .addSubcommand("restore", new BackupRestore(handed))
-                .addSubcommand("accept", new BackupAccept(handed)));
-  }
-
-  private void keys() {
-    commands.put(
-        "key",
-        handed ->
-            new CommandLine(new KeyCommand())
-                .addSubcommand("list", new KeyList(handed))
-                .addSubcommand("show", new KeyShow(handed))
-                .addSubcommand("rotate", new KeyRotate(handed))
-                .addSubcommand("add", new KeyAdd(handed))
-                .addSubcommand("drop", new KeyDrop(handed))
-                .addSubcommand("erase", new KeyErase(handed)));
-  }
-
-  private void bench() {
-    commands.put(
-        "bench",
-        handed ->
-            new CommandLine(new BenchCommand())
-                .addSubcommand("meta", new BenchMeta(handed))
-                .addSubcommand("io", new BenchIo(handed))
-                .addSubcommand("small", new BenchSmall(handed)));
-  }
-
-  private void setup() {
-    one("init", InitCommand::new);
-    one("certify", CertifyCommand::new);
-    one("join", JoinCommand::new);
-    one("server", ServerCommand::new);
-    one(
-        "warm",
-        handed ->
-            new WarmCommand(handed, words -> new CommandLineRun(handed.another()).run(words)));
-  }
-
-  private void dev() {
-    commands.put(
-        "dev",
-        handed ->
-            new CommandLine(new DevCommand())
-                .addSubcommand("start", new DevStart(handed))
-                .addSubcommand("stop", new DevStop(handed))
-                .addSubcommand("status", new DevStatus(handed))
-                .addSubcommand("add", new DevAdd(handed))
-                .addSubcommand("kill", new DevKill(handed))
-                .addSubcommand("pause", new DevPause(handed))
-                .addSubcommand("resume", new DevResume(handed))
-                .addSubcommand("restart", new DevRestart(handed))
-                .addSubcommand("partition", new DevPartition(shell))
-                .addSubcommand("failover", new DevFailover(handed))
-                .addSubcommand("wipe", new DevWipe(handed)));
+  private static WarmCommand warm(Shell shell) {
+    return new WarmCommand(shell, words -> new CommandLineRun(shell.another()).run(words));
   }
 }

@@ -1,11 +1,21 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.setup.BackupRestore;
+import io.skerry.cli.setup.BackupSalvage;
 import picocli.CommandLine.Command;
 
 /// Commands about backups of the metadata.
 @Command(
     name = "backup",
     header = "Back up the metadata, and restore it when the metadata servers are lost.",
+    subcommands = {
+      BackupCreate.class,
+      BackupList.class,
+      BackupRelease.class,
+      BackupSalvage.class,
+      BackupRestore.class,
+      BackupAccept.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "group",
     header = "List, show and create groups of users.",
+    subcommands = {GroupList.class, GroupShow.class, GroupCreate.class},
     footerHeading = "%nExamples:%n",
     footer = {"  skerry group list", "  skerry --as admin group create staff"})
 public final class GroupCommand {}

@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "job",
     header = "List what runs in the background, and pause it.",
+    subcommands = {JobList.class, JobPause.class, JobResume.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry job list",

@@ -6,6 +6,14 @@ import picocli.CommandLine.Command;
 @Command(
     name = "key",
     header = "Change and destroy the keys that protect the keys of files.",
+    subcommands = {
+      KeyList.class,
+      KeyShow.class,
+      KeyRotate.class,
+      KeyAdd.class,
+      KeyDrop.class,
+      KeyErase.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin key list",

@@ -6,6 +6,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "namespace",
     header = "List, create, show and configure namespaces.",
+    subcommands = {
+      NamespaceList.class,
+      NamespaceCreate.class,
+      NamespaceShow.class,
+      NamespaceGrant.class,
+      NamespaceRecode.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry namespace list",

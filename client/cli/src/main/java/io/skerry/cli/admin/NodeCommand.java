@@ -1,11 +1,24 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.setup.NodeSimulate;
 import picocli.CommandLine.Command;
 
 /// Commands about servers.
 @Command(
     name = "node",
     header = "List and show the servers of the cluster; drain, remove, and say who votes.",
+    subcommands = {
+      NodeList.class,
+      NodeShow.class,
+      NodeDrain.class,
+      NodeMaintenance.class,
+      NodeResume.class,
+      NodeLearner.class,
+      NodeVoter.class,
+      NodeRevoke.class,
+      NodeRemove.class,
+      NodeSimulate.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry node list",

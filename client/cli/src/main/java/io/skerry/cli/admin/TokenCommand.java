@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "token",
     header = "Create tokens to join with, and create, list, show and revoke access tokens.",
+    subcommands = {TokenCreate.class, TokenList.class, TokenShow.class, TokenRevoke.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin token create user carol",

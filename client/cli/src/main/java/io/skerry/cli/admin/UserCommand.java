@@ -6,6 +6,14 @@ import picocli.CommandLine.Command;
 @Command(
     name = "user",
     header = "List, show, create and revoke users, set their groups, and let them act for others.",
+    subcommands = {
+      UserList.class,
+      UserShow.class,
+      UserCreate.class,
+      UserGroups.class,
+      UserRevoke.class,
+      UserActFor.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry user list", "  skerry --as admin user create carol"})
 public final class UserCommand {}

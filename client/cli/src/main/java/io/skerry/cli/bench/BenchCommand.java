@@ -6,6 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     header = "Measure a cluster: metadata operations, streams, small files.",
+    subcommands = {BenchMeta.class, BenchIo.class, BenchSmall.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench meta --threads 16 --seconds 10",

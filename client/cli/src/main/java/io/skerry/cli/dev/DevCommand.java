@@ -7,6 +7,19 @@ import picocli.CommandLine.Command;
     name = "dev",
     header = "Run a local cluster, or control a standalone server.",
     description = "Servers live in .skerry/nodes/NODE/{conf,data,log,pid}.",
+    subcommands = {
+      DevStart.class,
+      DevStop.class,
+      DevStatus.class,
+      DevAdd.class,
+      DevKill.class,
+      DevPause.class,
+      DevResume.class,
+      DevRestart.class,
+      DevPartition.class,
+      DevFailover.class,
+      DevWipe.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry dev start --metadata 3 --storage 4 --sites 2",

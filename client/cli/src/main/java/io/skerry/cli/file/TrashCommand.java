@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
       "Namespaces keep what is removed for as long as an administrator says: skerry namespace",
       "set NAME trash=7d. You see what you could remove yourself."
     },
+    subcommands = {TrashList.class, TrashRestore.class, TrashEmpty.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry trash list /demo",
