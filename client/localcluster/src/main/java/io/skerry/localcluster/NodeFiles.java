@@ -24,9 +24,6 @@ public final class NodeFiles {
   /// @param advertise host:port that others are told
   /// @param join of a metadata server: host:port of its join port; else empty
   public record Addresses(String listen, String advertise, String status, String join) {
-    public Addresses(String listen, String advertise, String status) {
-      this(listen, advertise, status, "");
-    }
 
     String joinListen() {
       return new HostPort(HostPort.parse(listen).host(), HostPort.parse(join).port()).toString();

@@ -8,10 +8,6 @@ import java.util.Arrays;
 /// @param bytes empty: it was destroyed, and whatever it protected cannot be read any more
 @SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
 public record WrappedKey(int version, byte[] bytes) {
-  /// What is left of one that was destroyed.
-  public static WrappedKey destroyed(int version) {
-    return new WrappedKey(version, new byte[0]);
-  }
 
   public boolean isDestroyed() {
     return bytes.length == 0;

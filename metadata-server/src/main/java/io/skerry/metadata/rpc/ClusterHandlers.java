@@ -7,6 +7,7 @@ import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateUser;
 import io.skerry.metadata.command.CreateUserGroup;
+import io.skerry.metadata.command.FinalizeUpgrade;
 import io.skerry.metadata.command.RevokeUser;
 import io.skerry.metadata.command.SetActing;
 import io.skerry.metadata.command.SetUserGroups;
@@ -75,7 +76,6 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private final Sight sight;
   private final NodeCalls nodes;
   private final JobCalls jobs;
-  private final UpgradeCalls upgrades;
   private final NamespaceAdministration namespaces;
 
   /// What the leader of group 0 sees of the cluster.
@@ -90,7 +90,6 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
     this.tokens = new Tokens(access, mutations, keys, sight.voters());
     this.nodes = new NodeCalls(access, mutations, sight.ledger());
     this.jobs = new JobCalls(access, mutations);
-    this.upgrades = new UpgradeCalls(access, mutations, sight.ledger());
     this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
   }
 
@@ -329,13 +328,13 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   @Override
   public void describeUpgrade(
       DescribeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    tell(observer, "DescribeUpgrade", rows -> upgrades.describe());
+    tell(observer, "DescribeUpgrade", rows -> upgradeStatus());
   }
 
   @Override
   public void finalizeUpgrade(
       FinalizeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    change(observer, "FinalizeUpgrade", "cluster", () -> upgrades.raise(request));
+    change(observer, "FinalizeUpgrade", "cluster", () -> raiseFormatLevel(request));
   }
 
   private <R extends Row> R row(GroupReplica root, RowKey<R> key) {
@@ -348,5 +347,22 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private static <R> void change(
       StreamObserver<R> observer, String call, String what, Supplier<R> body) {
     Answers.send(observer, call, () -> Audit.change(call + ' ' + what, body));
+  }
+
+  private UpgradeReply upgradeStatus() {
+    RootRows rows = access.rows();
+    return UpgradeReply.newBuilder()
+        .setFormatLevel(rows.formatLevel())
+        .putAllSupported(sight.ledger().formatLevels(rows.nodes()))
+        .build();
+  }
+
+  private UpgradeReply raiseFormatLevel(FinalizeUpgradeRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    Command command =
+        new FinalizeUpgrade(caller, sight.ledger().formatLevels(access.rows().nodes()));
+    mutations.submit(root, caller, request.getId(), command);
+    return upgradeStatus();
   }
 }

@@ -97,10 +97,6 @@ public final class Mutations {
     return leases.of(replica);
   }
 
-  Instant now() {
-    return clock.instant();
-  }
-
   long nowMillis() {
     return clock.millis();
   }

@@ -30,6 +30,8 @@ import io.skerry.metadata.membership.RowScrub;
 import io.skerry.metadata.membership.ServerReports;
 import io.skerry.metadata.membership.SessionLeases;
 import io.skerry.metadata.membership.VoterSteps;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.placement.BalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
@@ -268,7 +270,7 @@ public final class MetadataServer implements AutoCloseable {
   private Watch watch(Replicas.Started started) {
     Groups groups = started.groups();
     RootDirectory directory = started.directory();
-    Peers peers = new Peers(FoundingPeers.of(config), directory);
+    Peers peers = new Peers(configuredPeers(), directory);
     peers.follow(groups.root());
     Convergences convergences = keep(new Convergences(groups, directory, clock));
     RowScrub scrub = RowScrub.of(groups, directory);
@@ -400,5 +402,21 @@ public final class MetadataServer implements AutoCloseable {
         LOG.atWarn().setCause(e).log("closing failed");
       }
     }
+  }
+
+  /// The voters in the configuration. Other servers report their own site and rack later.
+  private List<Peer> configuredPeers() {
+    return config.voters().stream()
+        .map(
+            voter ->
+                new Peer(
+                    voter.node(),
+                    voter.node().equals(config.node())
+                        ? new Node.Place(config.site(), config.rack())
+                        : new Node.Place("", ""),
+                    voter.address().toString(),
+                    voter.join().toString(),
+                    Peer.State.SERVING))
+        .toList();
   }
 }

@@ -27,10 +27,6 @@ public sealed interface Outcome {
     return new Done(List.of(ids), List.of());
   }
 
-  static Outcome rejected(ErrorCode code) {
-    return new Rejected(code, code.text());
-  }
-
   static Outcome rejected(ErrorCode code, String message) {
     return new Rejected(code, message);
   }

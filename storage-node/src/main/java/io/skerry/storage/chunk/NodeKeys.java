@@ -17,10 +17,6 @@ public final class NodeKeys {
     this.receiptKey = receiptKey.clone();
   }
 
-  public int version() {
-    return version;
-  }
-
   boolean signed(Capability capability, byte[] mac) {
     return Macs.valid(capabilityKey, capability.canonicalBytes(), mac);
   }

@@ -19,10 +19,6 @@ final class Pace {
     }
   }
 
-  boolean stopped() {
-    return stopped.getCount() == 0;
-  }
-
   void stop() {
     stopped.countDown();
   }

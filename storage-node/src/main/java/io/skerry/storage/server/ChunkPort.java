@@ -131,10 +131,6 @@ final class ChunkPort implements AutoCloseable {
     }
   }
 
-  int port() {
-    return server.getPort();
-  }
-
   /// Cancels all calls at once. [#close] must follow.
   void abort() {
     server.shutdownNow();

@@ -214,11 +214,6 @@ public final class StorageServer implements AutoCloseable {
     scrubs.forEach(Scrub::close);
   }
 
-  /// The port of the chunk service.
-  public int port() {
-    return port.port();
-  }
-
   /// The port of health and metrics.
   public int statusPort() {
     return status.port();

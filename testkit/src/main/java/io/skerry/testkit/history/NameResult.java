@@ -2,7 +2,6 @@ package io.skerry.testkit.history;
 
 import io.skerry.proto.types.ErrorCode;
 import java.util.Collections;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,10 +17,6 @@ public sealed interface NameResult {
   record Listed(SortedMap<String, Long> inodes) implements NameResult {
     public Listed {
       inodes = Collections.unmodifiableSortedMap(new TreeMap<>(inodes));
-    }
-
-    public static Listed of(Map<String, Long> inodes) {
-      return new Listed(new TreeMap<>(inodes));
     }
   }
 

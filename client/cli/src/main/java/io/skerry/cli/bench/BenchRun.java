@@ -122,11 +122,6 @@ final class BenchRun {
     return folder + '/' + name;
   }
 
-  /// A folder for each thread, so that threads do not meet in one directory.
-  void folders(int threads) throws IOException {
-    folders("", threads);
-  }
-
   /// The same below a folder that is there.
   ///
   /// @param prefix empty, or a folder's name with a slash behind it
