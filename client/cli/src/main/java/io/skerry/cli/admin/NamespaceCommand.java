@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
       NamespaceList.class,
       NamespaceCreate.class,
       NamespaceShow.class,
+      NamespaceSet.class,
       NamespaceGrant.class,
       NamespaceRecode.class
     },

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "set",
     header = "Change settings of a namespace.",
+    modelTransformer = NamespaceSet.KeyTable.class,
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin namespace set demo trash=7d quota-bytes=500G",
@@ -53,21 +55,23 @@ public final class NamespaceSet implements Callable<Integer> {
 
   private final Shell shell;
 
-  private NamespaceSet(Shell shell) {
+  public NamespaceSet(Shell shell) {
     this.shell = shell;
   }
 
-  /// Returns the command, with the table of keys in its help text.
-  public static CommandLine commandLine(Shell shell) {
-    Map<String, String> keys = new LinkedHashMap<>();
-    for (NamespaceSetting setting : NamespaceSetting.values()) {
-      keys.put(setting.usage(), setting.description());
+  /// Adds the table of keys to the help text.
+  static final class KeyTable implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec spec) {
+      Map<String, String> keys = new LinkedHashMap<>();
+      for (NamespaceSetting setting : NamespaceSetting.values()) {
+        keys.put(setting.usage(), setting.description());
+      }
+      spec.usageMessage().width(KEY_TABLE_WIDTH);
+      String table = spec.commandLine().getHelp().createTextTable(keys).toString();
+      spec.usageMessage().description("%nKeys:", table);
+      return spec;
     }
-    CommandLine command =
-        new CommandLine(new NamespaceSet(shell)).setUsageHelpWidth(KEY_TABLE_WIDTH);
-    String table = command.getHelp().createTextTable(keys).toString();
-    command.getCommandSpec().usageMessage().description("%nKeys:", table);
-    return command;
   }
 
   @Override
