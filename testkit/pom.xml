@@ -45,6 +45,11 @@
       <artifactId>skerry-worker</artifactId>
     </dependency>
     <dependency>
+      <!-- Declared directly because skerry-localcluster excludes its dependencies. -->
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-daemon</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>

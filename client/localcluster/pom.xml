@@ -22,6 +22,17 @@
       <artifactId>skerry-client</artifactId>
     </dependency>
     <dependency>
+      <!-- For configuration templates only; keeps Jackson and Logback out of the command line. -->
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-daemon</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -30,7 +30,7 @@ public record JoinedIdentity(
   /// @param servers the metadata servers that are there
   /// @param settings what all of them are configured with alike, by the keys of the configuration
   public record Founded(
-      long incarnation, int dataGroups, List<Server> servers, Map<String, Long> settings) {
+      long incarnation, int dataGroups, List<Server> servers, Map<String, String> settings) {
     public Founded {
       servers = List.copyOf(servers);
       settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));

@@ -240,7 +240,7 @@ public record LocalLayout(Path folder) {
             Map.of(
                 "certificate", at + "certificate.pem",
                 "key", at + "key.pem",
-                "authority", at + "authority.pem"));
+                "ca", at + "authority.pem"));
       }
     }
     Map<String, Object> values = new LinkedHashMap<>();
@@ -252,7 +252,7 @@ public record LocalLayout(Path folder) {
             .filter(node -> node.joinPort() != 0 && !removed(node.name()))
             .map(LocalNode::address)
             .toList());
-    values.put("authority", "identities/admin/authority.pem");
+    values.put("ca", "identities/admin/authority.pem");
     values.put("identity", description.demo() ? Members.OWNER : "admin");
     values.put("identities", identities);
     values.put("nodes", description.nodes().stream().map(LocalNode::yaml).toList());
@@ -261,13 +261,14 @@ public record LocalLayout(Path folder) {
     Files.deleteIfExists(folder.resolve(BEGUN));
   }
 
-  /// Changes a top-level setting in a node's configuration file, effective at its next start.
+  /// Changes a setting in a node's configuration file, effective at its next start.
   ///
+  /// @param key in dotted form, such as `scrub.interval`
   /// @param value YAML text
   /// @throws LocalClusterException if the file has no such setting
   public void configure(LocalNode node, String key, String value) throws IOException {
     Matcher line =
-        Pattern.compile("(?m)^" + Pattern.quote(key) + ": .*$")
+        Pattern.compile("(?m)^#?" + Pattern.quote(key) + ":.*$")
             .matcher(Files.readString(config(node)));
     if (!line.find()) {
       throw LocalClusterException.of(config(node) + " has no setting " + key);

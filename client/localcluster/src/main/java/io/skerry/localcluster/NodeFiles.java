@@ -1,6 +1,10 @@
 package io.skerry.localcluster;
 
 import io.skerry.client.JoinedIdentity;
+import io.skerry.daemon.config.ConfigTemplate;
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,8 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
-import java.util.Locale;
+import java.util.HashMap;
+import java.util.Map;
 
 /// What a joined server or user keeps on disk.
 public final class NodeFiles {
@@ -64,103 +68,41 @@ public final class NodeFiles {
     Files.createDirectories(conf);
     writeIdentity(conf.resolve("tls"), identity);
     ServerRole role = ServerRole.of(identity.role());
+    Map<String, Object> values = new HashMap<>();
+    values.put("cluster", identity.cluster());
+    values.put("node", identity.name());
+    values.put("site", identity.site());
+    values.put("statusListen", addresses.status());
+    if (role != ServerRole.WORKER) {
+      values.put("rack", identity.rack());
+      values.put("listen", addresses.listen());
+      values.put("advertise", addresses.advertise());
+    }
+    if (role == ServerRole.METADATA) {
+      JoinedIdentity.Founded cluster = identity.founded().orElseThrow();
+      values.putAll(cluster.settings());
+      values.put("incarnation", cluster.incarnation());
+      values.put("dataGroups", cluster.dataGroups());
+      values.put("initialPeers", cluster.servers().stream().map(NodeFiles::peer).toList());
+      values.put("joinListen", addresses.joinListen());
+      values.put("joinAdvertise", addresses.join());
+      values.put("masterKey", masterKey);
+      values.put("learner", learner);
+    } else {
+      values.put("metadataServers", identity.metadataServers());
+    }
     String text =
         switch (role) {
-          case METADATA -> MetadataFile.text(identity, addresses, masterKey, learner);
-          case STORAGE -> storage(identity, addresses);
-          case WORKER -> worker(identity, addresses.status());
+          case METADATA -> ConfigTemplate.render(MetadataConfig.class, values);
+          case STORAGE -> ConfigTemplate.render(StorageConfig.class, values);
+          case WORKER -> ConfigTemplate.render(WorkerConfig.class, values);
         };
     Files.writeString(conf.resolve(role.word() + ".yaml"), text);
     Files.move(conf, folder.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  private static String storage(JoinedIdentity identity, Addresses addresses) {
-    return head("A storage node", identity)
-        + """
-        # Rack within the site; copies avoid sharing one.
-        rack: %s
-
-        # Where it listens, and the address that clients and other nodes are told. Mutual TLS only.
-        listen: "%s"
-        advertise: "%s"
-
-        # Plain HTTP for monitoring: /health and /metrics. Keep it on the loopback address.
-        statusListen: "%s"
-
-        # Sealed chunks. For several disks a list of folders that exist, one on each:
-        # ["/mnt/disk1/skerry", "/mnt/disk2/skerry"]. The node goes on without a disk that fails.
-        data: "data"
-
-        # Bytes that chunks may use of each disk; 0: as much as the file system has.
-        capacityBytes: 0
-
-        # Below this much free space a disk takes no new chunks.
-        minFreeBytes: %d
-
-        # One of several disks that does not answer for so long is given up; 0: a minute.
-        diskTimeoutSeconds: 0
-
-        # What a writer may send ahead, up to 16: more for long lines, with as many times the heap.
-        writeWindowMebibytes: 1
-
-        """
-            .formatted(
-                identity.rack(),
-                addresses.listen(),
-                addresses.advertise(),
-                addresses.status(),
-                2L << 30)
-        + tail(identity);
-  }
-
-  private static String worker(JoinedIdentity identity, String status) {
-    return head("A worker", identity)
-        + """
-        # Plain HTTP for monitoring: /health and /metrics. Keep it on the loopback address.
-        statusListen: "%s"
-
-        """
-            .formatted(status)
-        + tail(identity);
-  }
-
-  private static String head(String what, JoinedIdentity identity) {
-    return String.format(
-        Locale.ROOT,
-        """
-        # %s of Skerry. Every key is written here with its value; an unknown key is an error.
-        # Relative paths count from the folder above the one that this file lies in.
-
-        # The cluster that it belongs to; data or certificates of another one are refused.
-        cluster: %s
-
-        # Its name, as in its certificate.
-        node: %s
-
-        # The site (data centre, region) where it stands.
-        site: %s
-
-        """,
-        what,
-        identity.cluster(),
-        identity.name(),
-        identity.site());
-  }
-
-  private static String tail(JoinedIdentity identity) {
-    StringBuilder text = new StringBuilder();
-    text.append("# Metadata servers; one that answers is enough to start.\nmetadataServers:\n");
-    List<String> servers = identity.metadataServers();
-    servers.forEach(server -> text.append("  - \"").append(server).append("\"\n"));
-    text.append(
-        """
-
-        # Certificate chain and key of this node, and the cluster's authority.
-        tls:
-          certificate: "conf/tls/certificate.pem"
-          key: "conf/tls/key.pem"
-          authority: "conf/tls/authority.pem"
-        """);
-    return text.toString();
+  private static MetadataConfig.InitialPeer peer(JoinedIdentity.Server server) {
+    return new MetadataConfig.InitialPeer(
+        server.node(), HostPort.parse(server.address()), HostPort.parse(server.joinAddress()));
   }
 }

@@ -1,19 +1,20 @@
 package io.skerry.standalone;
 
 import io.skerry.cli.shell.Failure;
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalNode;
 import io.skerry.localcluster.ServerRole;
 import io.skerry.localcluster.StandaloneDirectory;
 import io.skerry.metadata.raft.NodeTuning;
-import io.skerry.metadata.server.ConfigFile;
 import io.skerry.metadata.server.MetadataServer;
 import io.skerry.metadata.server.Refusal;
-import io.skerry.storage.server.StorageConfig;
 import io.skerry.storage.server.StorageServer;
 import io.skerry.storage.store.StartRefusedException;
-import io.skerry.worker.WorkerConfig;
 import io.skerry.worker.WorkerServer;
 import java.io.IOException;
 import java.time.Clock;
@@ -84,7 +85,10 @@ public final class StandaloneServer implements AutoCloseable {
           worker.awaitReady();
         }
       }
-    } catch (Refusal | StartRefusedException | io.skerry.worker.StartRefusedException e) {
+    } catch (ConfigException
+        | Refusal
+        | StartRefusedException
+        | io.skerry.worker.StartRefusedException e) {
       if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
         throw Failure.of(node.name() + ": " + e.getMessage());
       }
@@ -97,7 +101,7 @@ public final class StandaloneServer implements AutoCloseable {
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     MetadataServer server =
         MetadataServer.start(
-            ConfigFile.read(layout.config(node)), InstantSource.system(), failure::complete);
+            MetadataConfig.read(layout.config(node)), InstantSource.system(), failure::complete);
     running.push(server);
     Thread.ofPlatform()
         .daemon()

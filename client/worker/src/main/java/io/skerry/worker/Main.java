@@ -1,5 +1,6 @@
 package io.skerry.worker;
 
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.runtime.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import java.io.FileDescriptor;

@@ -1,5 +1,7 @@
 package io.skerry.worker;
 
+import io.skerry.daemon.config.TlsFiles;
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.tls.SecretModes;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
@@ -22,11 +24,11 @@ final class WorkerCertificate {
   private WorkerCertificate() {}
 
   static MutualTls read(WorkerConfig config, Instant now) throws StartRefusedException {
-    WorkerConfig.Tls files = config.tls();
+    TlsFiles files = config.tls();
     refuseOpenToOthers(files.key());
     try {
       List<X509Certificate> chain = Pem.certificates(text(files.certificate()));
-      X509Certificate authority = Pem.certificates(text(files.authority())).getFirst();
+      X509Certificate authority = Pem.certificates(text(files.ca())).getFirst();
       MutualTls tls = new MutualTls(Pem.privateKey(text(files.key())), chain, authority);
       check(config, chain.getFirst(), authority, now);
       return tls;

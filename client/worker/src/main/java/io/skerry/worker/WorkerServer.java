@@ -9,6 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
@@ -62,7 +63,7 @@ public final class WorkerServer implements AutoCloseable {
     Path beside = config.tls().certificate().toAbsolutePath().getParent();
     KeptServers servers =
         new KeptServers(
-            config.metadataServers(), beside == null ? Path.of("") : beside, new ServersLog());
+            config.metadataAddresses(), beside == null ? Path.of("") : beside, new ServersLog());
     try {
       CertificateRenewal certificate =
           new CertificateRenewal(tls, config.tls().certificate(), clock);

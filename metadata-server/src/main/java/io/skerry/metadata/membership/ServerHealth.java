@@ -92,7 +92,8 @@ final class ServerHealth {
               subject,
               "not all of its disks are in use: " + lost,
               "it serves from the others, and fetches what it lacks as far as they have room",
-              "replace the disk, or take it out of data in storage.yaml; then restart the node"));
+              "replace the disk, or take it out of dataDir in storage.yaml; then restart the"
+                  + " node"));
     }
   }
 

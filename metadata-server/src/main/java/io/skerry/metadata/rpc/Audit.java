@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.skerry.daemon.config.AuditLevel;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
@@ -82,7 +83,7 @@ public final class Audit implements ServerInterceptor {
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     Watched<A, B> watched = new Watched<>(call, caller(call) + behalf(headers));
     ServerCall.Listener<A> listener = next.startCall(watched, headers);
-    if (level == AuditLevel.NONE
+    if (level == AuditLevel.ADMIN
         || !ON_FILES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
       return listener;
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param authorityFingerprint SHA-256 of the authority's certificate, for tokens
 /// @param settings what all of them must be configured with alike, by the keys of the configuration
 public record Voters(
-    String cluster, String authorityFingerprint, Peers peers, Map<String, Long> settings) {
+    String cluster, String authorityFingerprint, Peers peers, Map<String, String> settings) {
   public Voters {
     settings = Map.copyOf(settings);
   }

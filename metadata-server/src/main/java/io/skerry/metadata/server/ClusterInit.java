@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -56,8 +57,8 @@ final class ClusterInit {
         SecretFiles.create(server.directory().resolve(BOOTSTRAP), material.encoded());
         folders.writeServer(server, configs.get(i), authority);
       }
-      PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin());
-      folders.writeIdentity(spec.adminDirectory(), admin, authority, List.of());
+      PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
+      folders.writeIdentity(spec.admin().directory(), admin, authority, List.of());
       return new Made(cluster, incarnation);
     } catch (KeyServiceException e) {
       throw new Refusal(String.valueOf(e.getMessage()), e);
@@ -97,6 +98,6 @@ final class ClusterInit {
             new Secret(Kind.AUTHORITY_KEY, 1, master.wrap(authority.encodedKey())),
             new Secret(Kind.AUTHORITY_CERTIFICATE, 1, authority.certificate().getEncoded()),
             new Secret(Kind.MAC, 1, master.wrap(KeyWrap.newKey(random)))),
-        spec.admin());
+        spec.admin().name());
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -80,7 +81,7 @@ final class ClusterRestore {
       states.take(backup);
       CertificateAuthority authority = root.authority();
       List<String> voters =
-          configs.get(0).voters().stream().map(voter -> voter.address().toString()).toList();
+          configs.get(0).initialPeers().stream().map(voter -> voter.address().toString()).toList();
       for (int i = 0; i < configs.size(); i++) {
         Path data = spec.metadata().get(i).directory().resolve("data");
         for (int group = 0; group <= head.dataGroups(); group++) {
@@ -91,8 +92,8 @@ final class ClusterRestore {
       for (int i = 0; i < configs.size(); i++) {
         folders.writeServer(spec.metadata().get(i), configs.get(i), authority);
       }
-      PeerIdentity admin = new PeerIdentity(head.cluster(), Role.ADMIN, spec.admin());
-      folders.writeIdentity(spec.adminDirectory(), admin, authority, List.of());
+      PeerIdentity admin = new PeerIdentity(head.cluster(), Role.ADMIN, spec.admin().name());
+      folders.writeIdentity(spec.admin().directory(), admin, authority, List.of());
     }
     return new ClusterInit.Made(head.cluster(), incarnation);
   }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -30,17 +31,17 @@ final class DiskRoom {
 
   static DiskRoom of(MetadataConfig config) throws Refusal {
     try {
-      Files.createDirectories(config.data());
-      FileStore disk = Files.getFileStore(config.data());
+      Files.createDirectories(config.dataDir());
+      FileStore disk = Files.getFileStore(config.dataDir());
       long diskBytes = disk.getTotalSpace();
-      long reserve = Math.min(config.minFreeBytes(), diskBytes / RESERVE_PARTS);
+      long reserve = Math.min(config.minFreeSpace().bytes(), diskBytes / RESERVE_PARTS);
       return new DiskRoom(
-          config.data(),
+          config.dataDir(),
           disk,
           reserve,
           Math.min(reserve / LAST_OF_RESERVE_PARTS, diskBytes / LAST_PARTS));
     } catch (IOException e) {
-      throw new Refusal("data directory " + config.data() + " cannot be used: " + e, e);
+      throw new Refusal("data directory " + config.dataDir() + " cannot be used: " + e, e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.KeyRing;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class FoundingMaterial {
                     material.incarnation(),
                     material.dataGroups()));
       }
-      if (!Files.exists(config.data())) {
+      if (!Files.exists(config.dataDir())) {
         KeyCheck.refuseWrongMasterKey(material, keys); // later the state's own secrets are tried
       }
       return Optional.of(material);

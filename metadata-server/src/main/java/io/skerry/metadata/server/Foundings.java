@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.store.Directories;
 import java.io.IOException;
@@ -35,12 +36,12 @@ final class Foundings {
   /// @throws Refusal if the server has run before and finds nothing of that: it would vote as if it
   ///   had promised nothing
   void requireData() throws Refusal {
-    if (Files.exists(started()) && empty(config.data())) {
+    if (Files.exists(started()) && empty(config.dataDir())) {
       throw new Refusal(
           ("data directory %s is empty, though this server has run before (%s): mount its volume."
                   + " If that is lost: skerry node remove %s --lost and join under a new name, or"
                   + " without a majority restore a backup")
-              .formatted(config.data(), started(), config.node()));
+              .formatted(config.dataDir(), started(), config.node()));
     }
   }
 
@@ -106,6 +107,6 @@ final class Foundings {
   }
 
   private Path data(int group) {
-    return config.data().resolve("group-" + group);
+    return config.dataDir().resolve("group-" + group);
   }
 }

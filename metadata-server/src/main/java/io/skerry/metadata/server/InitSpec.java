@@ -1,73 +1,61 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.daemon.config.Key;
+import io.skerry.daemon.config.SharedKeys;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What `init` shall make: a file that names the first metadata servers and the first
-/// administrator.
+/// The input of `init`: the first metadata servers and the first administrator.
 ///
-/// @param backup what the cluster shall be restored from; absent: a new one is made
-/// @param cluster id of the cluster; drawn when absent
-/// @param masterKey where the master key file shall be, or is if there is a backup
+/// @param backup the backup to restore; if absent, a new cluster is created
+/// @param cluster name of the cluster; generated if absent
+/// @param masterKey the master key file to create or, with a backup, to read
 record InitSpec(
-    Optional<Path> backup,
-    Optional<String> cluster,
-    int dataGroups,
-    Path masterKey,
-    List<Server> metadata,
-    String admin,
-    Path adminDirectory) {
+    @Key Optional<Path> backup,
+    @Key Optional<String> cluster,
+    @Key(defaultValue = SharedKeys.DEFAULT_DATA_GROUPS, min = "1", max = SharedKeys.MAX_DATA_GROUPS)
+        int dataGroups,
+    @Key Path masterKey,
+    @Key List<Server> metadata,
+    Admin admin) {
 
-  /// One metadata server to be.
+  /// A metadata server to create.
   ///
-  /// @param host name or address under which the others reach it
-  /// @param directory its folder
+  /// @param host name or address at which other nodes reach it
   record Server(
-      String node,
-      String site,
-      String rack,
-      String host,
-      int port,
-      int joinPort,
-      int statusPort,
-      Path directory) {}
-
-  InitSpec {
-    metadata = List.copyOf(metadata);
+      @Key String node,
+      @Key(defaultValue = SharedKeys.DEFAULT_SITE) String site,
+      @Key(defaultValue = SharedKeys.DEFAULT_RACK) String rack,
+      @Key String host,
+      @Key int port,
+      @Key int joinPort,
+      @Key int statusPort,
+      @Key Path directory) {
+    Server {
+      directory = directory.normalize();
+    }
   }
 
-  /// Reads the file; relative paths count from the folder that it lies in.
-  static InitSpec read(Path file) throws Refusal {
-    Path folder = Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file);
-    Settings settings = Settings.read(file);
-    List<Server> servers = new ArrayList<>();
-    for (Settings entry : settings.sections("metadata")) {
-      servers.add(
-          new Server(
-              entry.text("node"),
-              entry.text("site", MetadataConfig.SITE_DEFAULT),
-              entry.text("rack", MetadataConfig.RACK_DEFAULT),
-              entry.text("host"),
-              entry.small("port", 0),
-              entry.small("joinPort", 0),
-              entry.small("statusPort", 0),
-              folder.resolve(entry.text("directory")).normalize()));
-      entry.finish();
+  /// The first administrator and the directory for that user's certificate and key.
+  record Admin(@Key(defaultValue = "admin") String name, @Key Path directory) {
+    Admin {
+      directory = directory.normalize();
     }
-    Settings admin = settings.section("admin");
-    InitSpec spec =
-        new InitSpec(
-            settings.optionalText("backup").map(folder::resolve),
-            settings.optionalText("cluster"),
-            settings.small("dataGroups", MetadataConfig.DATA_GROUPS_DEFAULT),
-            folder.resolve(settings.text("masterKey")).normalize(),
-            servers,
-            admin.text("name", "admin"),
-            folder.resolve(admin.text("directory")).normalize());
-    admin.finish();
-    settings.finish();
-    return spec;
+  }
+
+  InitSpec {
+    masterKey = masterKey.normalize();
+  }
+
+  /// Reads the file, resolving relative paths against its directory.
+  static InitSpec read(Path file) throws Refusal {
+    try {
+      return ConfigBinder.read(InitSpec.class, file, file.toAbsolutePath().resolveSibling(""));
+    } catch (ConfigException e) {
+      throw new Refusal(String.valueOf(e.getMessage()), e);
+    }
   }
 }

@@ -2,6 +2,8 @@ package io.skerry.metadata.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.Shortage;
 import io.skerry.metadata.raft.NodeTuning;
 import java.io.FileDescriptor;
@@ -70,9 +72,9 @@ public final class Main {
       }
       say(FileDescriptor.err, USAGE);
       return 2;
-    } catch (Refusal e) {
+    } catch (Refusal | ConfigException e) {
       LOG.atDebug().setCause(e).log("refused");
-      say(FileDescriptor.err, "skerry metadata: " + e.line());
+      say(FileDescriptor.err, "skerry metadata: " + e.getMessage());
       return 1;
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).log("start failed");
@@ -131,7 +133,7 @@ public final class Main {
     Shortage.endWithoutThreads(
         (thread, failure) ->
             LOG.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
-    MetadataConfig config = ConfigFile.read(file);
+    MetadataConfig config = MetadataConfig.read(file);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     AtomicInteger code = new AtomicInteger();

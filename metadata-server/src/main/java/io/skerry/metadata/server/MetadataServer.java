@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.authority.BootstrapMaterial;
@@ -153,7 +154,7 @@ public final class MetadataServer implements AutoCloseable {
 
     gate.know(watch.peers());
     Adoption adoption = new Adoption();
-    var leases = SessionLeases.of(groups, config.timing().sessionLeaseMillis());
+    var leases = SessionLeases.of(groups, (int) config.sessionLease().toMillis());
     LeaderDuties duties = startDuties(watch, leases, material, keys);
     duties.startCertificates(certificates::sweep);
     PerGroup<VoterSteps> steps = duties.startVoters(config.advertise().toString());
@@ -222,12 +223,12 @@ public final class MetadataServer implements AutoCloseable {
     Ports.tryOut(config.joinListen());
     Ports.tryOut(config.statusListen());
     new Foundings(config).requireData();
-    keep(DataLock.take(config.data()));
+    keep(DataLock.take(config.dataDir()));
     retirement.refuse();
   }
 
   private List<String> others() {
-    return config.voters().stream()
+    return config.initialPeers().stream()
         .map(voter -> voter.address().toString())
         .filter(address -> !address.equals(config.advertise().toString()))
         .toList();
@@ -253,7 +254,7 @@ public final class MetadataServer implements AutoCloseable {
         leaderClock,
         new LeaderFitness(own.address(), new HomeSites(watch.directory(), watch.peers())),
         new LeaderLine(
-            own.told(), to -> transport.peer(config.dialled(to)), own.certificate(), clock),
+            own.told(), to -> transport.peer(config.dialAddress(to)), own.certificate(), clock),
         transport.probes(),
         own);
   }
@@ -289,9 +290,9 @@ public final class MetadataServer implements AutoCloseable {
     LeaderDuties duties = new LeaderDuties(groups, directory, keep(new Housekeeping()), clock);
     NodeMonitor.Rules rules =
         new NodeMonitor.Rules(
-            Duration.ofMillis(config.timing().nodeLeaseMillis()),
-            Duration.ofMillis(config.timing().placementSettleMillis()),
-            config.placementGroupsPerNode());
+            config.nodeLease(),
+            config.placement().settleDelay(),
+            config.placement().groupsPerNode());
     duties.startRoot(
         new NodeMonitor(groups.root(), directory, ledger, rules),
         new RepairMonitor(
@@ -302,7 +303,7 @@ public final class MetadataServer implements AutoCloseable {
     duties.startGroups(
         leases,
         new FeedRetention(
-            Duration.ofHours(config.feed().hours()).toNanos(), config.feed().eventsMax()));
+            config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
     duties.startKeys(keys);
     duties.startConvergence(watch.convergences());
     duties.startScrub(watch.scrub());
@@ -311,20 +312,23 @@ public final class MetadataServer implements AutoCloseable {
 
   private BalancePlanner.Rule balanceRule() {
     return new BalancePlanner.Rule(
-        config.balance().percent(), config.balance().moves(), config.placementGroupsPerNode());
+        config.rebalance().threshold(),
+        config.rebalance().maxConcurrentMoves(),
+        config.placement().groupsPerNode());
   }
 
   private NodeLedger ledger(GroupReplica root, Peers peers, RootDirectory directory) {
     return new NodeLedger(
         root::term,
         peers::present,
-        Duration.ofMillis(config.timing().nodeLeaseMillis()),
-        Duration.ofMillis(config.timing().nodeOutMillis()),
+        config.nodeLease(),
+        config.nodeOutTimeout(),
         directory::absence);
   }
 
   private Grants grants(KeyRing keys, LeaderClock leaderClock) {
-    return new Grants(keys, leaderClock, config.incarnation(), config.timing().capabilityMillis());
+    return new Grants(
+        keys, leaderClock, config.incarnation(), (int) config.capabilityTtl().toMillis());
   }
 
   private MembershipHandlers.Leader leader(
@@ -334,7 +338,7 @@ public final class MetadataServer implements AutoCloseable {
         config.incarnation(),
         sight.ledger(),
         sight.voters().peers(),
-        Duration.ofMillis(config.timing().nodeLeaseMillis()),
+        config.nodeLease(),
         watch.convergences(),
         why -> fatal.accept(retirement.setBack(why)));
   }
@@ -342,7 +346,10 @@ public final class MetadataServer implements AutoCloseable {
   private Voters voters(MutualTls tls, Peers peers) throws Refusal {
     try {
       return new Voters(
-          config.cluster(), JoinToken.fingerprint(tls.authority()), peers, config.sharedSettings());
+          config.cluster(),
+          JoinToken.fingerprint(tls.authority()),
+          peers,
+          config.clusterWideSettings());
     } catch (GeneralSecurityException e) {
       throw new Refusal("the authority's certificate cannot be encoded", e);
     }
@@ -406,7 +413,7 @@ public final class MetadataServer implements AutoCloseable {
 
   /// The voters in the configuration. Other servers report their own site and rack later.
   private List<Peer> configuredPeers() {
-    return config.voters().stream()
+    return config.initialPeers().stream()
         .map(
             voter ->
                 new Peer(
@@ -415,7 +422,7 @@ public final class MetadataServer implements AutoCloseable {
                         ? new Node.Place(config.site(), config.rack())
                         : new Node.Place("", ""),
                     voter.address().toString(),
-                    voter.join().toString(),
+                    voter.joinAddress().toString(),
                     Peer.State.SERVING))
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeysHeld;

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
@@ -106,8 +107,8 @@ final class Replicas {
 
   /// None where this server is none of them: it waits until a leader takes it in.
   private List<String> firstVoters(MetadataGroup group) {
-    if (config.founder() && group.number() <= config.dataGroups()) {
-      return config.voters().stream().map(voter -> voter.address().toString()).toList();
+    if (config.isInitialPeer() && group.number() <= config.dataGroups()) {
+      return config.initialPeers().stream().map(voter -> voter.address().toString()).toList();
     }
     return group.founders().contains(config.advertise().toString()) ? group.founders() : List.of();
   }
@@ -117,12 +118,12 @@ final class Replicas {
             group,
             config.cluster(),
             config.incarnation(),
-            config.data().resolve("group-" + group),
+            config.dataDir().resolve("group-" + group),
             config.advertise().toString(),
             voters,
-            config.timing().electionTimeoutMillis(),
+            (int) config.electionTimeout().toMillis(),
             fatal)
-        .withHolds(config.timing().holdMillis())
+        .withHolds((int) config.openFileLease().toMillis())
         .withReserve(disk.reserveBytes(), submission -> takenWhenFull(group, submission));
   }
 

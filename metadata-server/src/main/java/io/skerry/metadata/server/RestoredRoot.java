@@ -48,7 +48,7 @@ final class RestoredRoot {
         }
         peers.put(peer.name(), peer.in(Peer.State.REMOVED));
       }
-      case User user -> adminKnown |= user.name().equals(spec.admin());
+      case User user -> adminKnown |= user.name().equals(spec.admin().name());
       default -> {
         // nothing to learn
       }
@@ -61,7 +61,9 @@ final class RestoredRoot {
   List<Row> rows() throws Refusal {
     if (!adminKnown) {
       throw new Refusal(
-          "the backup knows no user \"" + spec.admin() + "\", who could administer the cluster");
+          "the backup knows no user \""
+              + spec.admin().name()
+              + "\", who could administer the cluster");
     }
     // The old servers may still run somewhere: their certificates count no more.
     for (InitSpec.Server server : spec.metadata()) {

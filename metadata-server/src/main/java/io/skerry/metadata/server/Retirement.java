@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,8 @@ final class Retirement {
 
   Retirement(MetadataConfig config) {
     this.node = config.node();
-    this.file = config.data().resolve(FILE);
-    this.setBack = config.data().resolve("set-back");
+    this.file = config.dataDir().resolve(FILE);
+    this.setBack = config.dataDir().resolve("set-back");
   }
 
   /// @throws Refusal if the server was taken out, or found to be set back, before

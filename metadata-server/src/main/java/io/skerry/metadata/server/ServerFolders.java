@@ -1,11 +1,11 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.ConfigTemplate;
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.MetadataConfig.InitialPeer;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.SecretFiles;
-import io.skerry.metadata.rpc.AuditLevel;
-import io.skerry.metadata.server.MetadataConfig.Timing;
-import io.skerry.metadata.server.MetadataConfig.TlsFiles;
-import io.skerry.metadata.server.MetadataConfig.Voter;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.PeerIdentity;
@@ -20,7 +20,9 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Writes the folders of a cluster's first metadata servers and the administrator's identity.
@@ -50,13 +52,13 @@ final class ServerFolders {
 
   static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws Refusal {
     try {
-      if (!CertificateAuthority.label(spec.admin())) {
-        throw new IllegalArgumentException("admin name \"" + spec.admin() + "\" is no name");
+      if (!CertificateAuthority.label(spec.admin().name())) {
+        throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is no name");
       }
-      List<Voter> voters = new ArrayList<>();
+      List<InitialPeer> voters = new ArrayList<>();
       for (InitSpec.Server server : spec.metadata()) {
         voters.add(
-            new Voter(
+            new InitialPeer(
                 server.node(),
                 new HostPort(server.host(), server.port()),
                 new HostPort(server.host(), server.joinPort())));
@@ -72,38 +74,28 @@ final class ServerFolders {
   }
 
   private static MetadataConfig config(
-      InitSpec spec, InitSpec.Server server, Cluster cluster, List<Voter> voters) {
+      InitSpec spec, InitSpec.Server server, Cluster cluster, List<InitialPeer> voters) {
     if (!CertificateAuthority.host(server.host())) {
       throw new IllegalArgumentException("host \"" + server.host() + "\" is no name or address");
     }
     String bind = server.host().startsWith("127.") ? server.host() : LISTEN_EVERYWHERE;
-    return new MetadataConfig(
-        cluster.name(),
-        cluster.incarnation(),
-        server.node(),
-        server.site(),
-        server.rack(),
-        new HostPort(bind, server.port()),
-        new HostPort(server.host(), server.port()),
-        new HostPort(bind, server.joinPort()),
-        new HostPort(server.host(), server.joinPort()),
-        new HostPort(LOOPBACK, server.statusPort()),
-        Path.of("data"),
-        cluster.dataGroups(),
-        voters,
-        new TlsFiles(
-            Path.of("conf/tls/certificate.pem"),
-            Path.of("conf/tls/key.pem"),
-            Path.of("conf/tls/authority.pem")),
-        masterKey(spec, server),
-        cluster.bootstrap().map(Path::of),
-        Timing.DEFAULT,
-        MetadataConfig.Feed.DEFAULT,
-        MetadataConfig.Balance.DEFAULT,
-        MetadataConfig.PLACEMENT_GROUPS_PER_NODE_DEFAULT,
-        MetadataConfig.MIN_FREE_BYTES_DEFAULT,
-        AuditLevel.NONE,
-        false);
+    Map<String, Object> values = new HashMap<>();
+    values.put("cluster", cluster.name());
+    values.put("incarnation", cluster.incarnation());
+    values.put("node", server.node());
+    values.put("site", server.site());
+    values.put("rack", server.rack());
+    values.put("listen", new HostPort(bind, server.port()));
+    values.put("advertise", new HostPort(server.host(), server.port()));
+    values.put("joinListen", new HostPort(bind, server.joinPort()));
+    values.put("joinAdvertise", new HostPort(server.host(), server.joinPort()));
+    values.put("statusListen", new HostPort(LOOPBACK, server.statusPort()));
+    values.put("dataGroups", cluster.dataGroups());
+    values.put("initialPeers", voters);
+    values.put("masterKey", masterKey(spec, server));
+    values.put("bootstrap", cluster.bootstrap());
+    String text = ConfigTemplate.render(MetadataConfig.class, values);
+    return ConfigBinder.parse(MetadataConfig.class, server.node(), text, Path.of(""));
   }
 
   /// Relative where the key lies beside the server's folder: both may then be copied to any place.
@@ -116,7 +108,7 @@ final class ServerFolders {
 
   static void refuseExisting(InitSpec spec, List<Path> others) throws Refusal {
     List<Path> places = new ArrayList<>(others);
-    places.add(spec.adminDirectory().resolve("key.pem"));
+    places.add(spec.admin().directory().resolve("key.pem"));
     for (InitSpec.Server server : spec.metadata()) {
       places.add(server.directory().resolve("conf"));
       places.add(server.directory().resolve("data"));
@@ -133,7 +125,7 @@ final class ServerFolders {
     Path conf = server.directory().resolve("conf");
     PeerIdentity identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
     writeIdentity(conf.resolve("tls"), identity, authority, List.of(server.host()));
-    Files.writeString(conf.resolve("metadata.yaml"), ConfigTemplate.text(config));
+    Files.writeString(conf.resolve("metadata.yaml"), ConfigTemplate.render(config));
   }
 
   void writeIdentity(

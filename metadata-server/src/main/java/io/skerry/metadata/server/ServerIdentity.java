@@ -1,5 +1,7 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.tls.SecretModes;
 import io.skerry.metadata.authority.KeyStore;
 import io.skerry.proto.types.Role;
@@ -35,9 +37,9 @@ final class ServerIdentity {
   /// @throws Refusal if a file is missing, or a certificate is not this server's, expired, or not
   ///   of the authority
   MutualTls tls() throws Refusal {
-    MetadataConfig.TlsFiles files = config.tls();
+    TlsFiles files = config.tls();
     List<X509Certificate> chain = certificates(files.certificate());
-    X509Certificate authority = certificates(files.authority()).get(0);
+    X509Certificate authority = certificates(files.ca()).get(0);
     X509Certificate own = chain.get(0);
     PrivateKey key = key(files.key());
     checkIdentity(own);
@@ -120,7 +122,7 @@ final class ServerIdentity {
     } catch (GeneralSecurityException e) {
       throw new Refusal(
           "the certificate %s was not signed by the authority in %s"
-              .formatted(file(), config.tls().authority()),
+              .formatted(file(), config.tls().ca()),
           e);
     }
     try {

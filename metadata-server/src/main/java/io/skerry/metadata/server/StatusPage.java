@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.membership.Groups;
 import io.skerry.metadata.membership.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;

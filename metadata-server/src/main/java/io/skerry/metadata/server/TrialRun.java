@@ -1,5 +1,8 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.Key;
+import io.skerry.daemon.config.SharedKeys;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.placement.ClusterTrial;
 import io.skerry.proto.types.Role;
@@ -8,12 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// Says what would move if storage nodes came and went: `simulate --spec FILE`.
 ///
-/// The file is JSON and has `copies` or `sites` (`berlin=2,paris=1`), `groupsPerNode`,
-/// `balancePercent`, `contentBytes`, and `nodes`: each with `name`, `site`, `rack`,
-/// `capacityBytes`, and `change`: `none`, `added` or `drained`.
+/// The file is JSON with the keys of {@link Spec}.
 final class TrialRun {
   private static final double TEBIBYTE = 1L << 40;
   private static final String ROW = "%-8s %7s %7s %18s %12s %14s";
@@ -25,20 +27,39 @@ final class TrialRun {
   private final long contentBytes;
   private final boolean json;
 
-  private TrialRun(Settings settings) throws Refusal {
-    SiteCopies sites = sites(settings.text("sites", ""));
+  /// The cluster to simulate.
+  ///
+  /// @param sites replicas per site, such as `berlin=2,paris=1`; overrides `copies`
+  record Spec(
+      @Key Optional<String> sites,
+      @Key(defaultValue = "3") int copies,
+      @Key(defaultValue = SharedKeys.DEFAULT_PLACEMENT_GROUPS) int groupsPerNode,
+      @Key(defaultValue = SharedKeys.DEFAULT_REBALANCE_THRESHOLD) int balancePercent,
+      @Key long contentBytes,
+      @Key(defaultValue = "table") String output,
+      @Key List<NodeSpec> nodes) {}
+
+  /// A simulated storage node.
+  ///
+  /// @param change `none`, `added` or `drained`
+  record NodeSpec(
+      @Key String name,
+      @Key String site,
+      @Key String rack,
+      @Key long capacityBytes,
+      @Key(defaultValue = "none") String change) {}
+
+  private TrialRun(Spec spec) throws Refusal {
+    SiteCopies sites = sites(spec.sites().orElse(""));
     rules =
         new ClusterTrial.Rules(
-            sites.anywhere() ? settings.small("copies", 3) : sites.ofCopies().size(),
+            sites.anywhere() ? spec.copies() : sites.ofCopies().size(),
             sites,
-            settings.small("groupsPerNode", MetadataConfig.PLACEMENT_GROUPS_PER_NODE_DEFAULT),
-            settings.small("balancePercent", 10));
-    contentBytes = settings.number("contentBytes");
-    json = settings.text("output", "table").equals("json");
-    for (Settings entry : settings.sections("nodes")) {
-      take(entry);
-    }
-    settings.finish();
+            spec.groupsPerNode(),
+            spec.balancePercent());
+    contentBytes = spec.contentBytes();
+    json = spec.output().equals("json");
+    spec.nodes().forEach(this::take);
   }
 
   private static SiteCopies sites(String text) throws Refusal {
@@ -49,20 +70,19 @@ final class TrialRun {
     }
   }
 
-  private void take(Settings entry) throws Refusal {
+  private void take(NodeSpec entry) {
     int id = there.size() + added.size() + 1;
-    long capacity = entry.number("capacityBytes");
+    long capacity = entry.capacityBytes();
     Node node =
         new Node(
             id,
-            entry.text("name"),
+            entry.name(),
             Role.STORAGE,
-            new Node.Place(entry.text("site"), entry.text("rack")),
+            new Node.Place(entry.site(), entry.rack()),
             "",
             true,
             new Node.Space(capacity, capacity));
-    String change = entry.text("change", "none");
-    entry.finish();
+    String change = entry.change();
     if (change.equals("added")) {
       added.add(node);
       return;
@@ -75,7 +95,7 @@ final class TrialRun {
 
   /// What is to be printed.
   static List<String> lines(Path spec) throws Refusal {
-    return new TrialRun(Settings.readJson(spec)).lines();
+    return new TrialRun(ConfigBinder.read(Spec.class, spec)).lines();
   }
 
   private List<String> lines() throws Refusal {

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
+import io.skerry.daemon.config.AuditLevel;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -167,8 +168,8 @@ final class GlanceTest {
 
   @Test
   void aCallThatNeedsTheDiskIsAnsweredByAnotherThread() throws Exception {
-    assertSame(Thread.currentThread(), endOf(AuditLevel.CHANGES, () -> read(IN_MEMORY, 1)));
-    assertNotSame(Thread.currentThread(), endOf(AuditLevel.CHANGES, () -> read(ON_DISK, 1)));
+    assertSame(Thread.currentThread(), endOf(AuditLevel.WRITES, () -> read(IN_MEMORY, 1)));
+    assertNotSame(Thread.currentThread(), endOf(AuditLevel.WRITES, () -> read(ON_DISK, 1)));
   }
 
   @Test
@@ -176,8 +177,8 @@ final class GlanceTest {
     assertNotSame(Thread.currentThread(), endOf(AuditLevel.ALL, () -> {}));
     assertRests();
     assertNotSame(
-        Thread.currentThread(), endOf(AuditLevel.NONE, failing(ErrorCode.PERMISSION_DENIED)));
-    assertSame(Thread.currentThread(), endOf(AuditLevel.NONE, failing(ErrorCode.NOT_FOUND)));
+        Thread.currentThread(), endOf(AuditLevel.ADMIN, failing(ErrorCode.PERMISSION_DENIED)));
+    assertSame(Thread.currentThread(), endOf(AuditLevel.ADMIN, failing(ErrorCode.NOT_FOUND)));
   }
 
   private static Runnable failing(ErrorCode code) {

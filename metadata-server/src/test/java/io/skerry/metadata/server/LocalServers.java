@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.raft.TestPorts;
 import io.skerry.proto.rpc.JoinReply;
@@ -80,7 +81,7 @@ final class LocalServers implements AutoCloseable {
 
   void start(String node) throws Refusal {
     Path file = directory.resolve(node).resolve("conf/metadata.yaml");
-    MetadataConfig config = ConfigFile.read(file);
+    MetadataConfig config = MetadataConfig.read(file);
     running.put(
         node,
         MetadataServer.start(

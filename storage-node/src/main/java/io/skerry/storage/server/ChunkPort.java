@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.rpc.ArrivalGate;
@@ -68,7 +69,7 @@ final class ChunkPort implements AutoCloseable {
       Executor workers)
       throws StartRefusedException {
     HostPort listen = config.listen();
-    int window = config.writeWindowMebibytes() << 20;
+    int window = (int) config.writeWindow().bytes();
     WideWindows wide = new WideWindows(window, WIDE_BYTES_MAX, System::nanoTime);
     Consumer<Sockets.Opened> watch = opened -> wide.watch(opened.frames());
     CallerCongestion congestion = new CallerCongestion();

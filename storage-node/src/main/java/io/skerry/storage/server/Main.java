@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.Shortage;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.store.StartRefusedException;

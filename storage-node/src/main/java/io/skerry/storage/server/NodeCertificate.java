@@ -1,5 +1,7 @@
 package io.skerry.storage.server;
 
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.tls.SecretModes;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.store.StartRefusedException;
@@ -31,13 +33,13 @@ final class NodeCertificate {
 
   /// @throws StartRefusedException with one line that names the file and what is wrong with it
   static MutualTls load(StorageConfig config, Instant now) throws StartRefusedException {
-    StorageConfig.Tls files = config.tls();
+    TlsFiles files = config.tls();
     List<X509Certificate> chain = certificates(files.certificate());
-    X509Certificate authority = certificates(files.authority()).getFirst();
+    X509Certificate authority = certificates(files.ca()).getFirst();
     X509Certificate own = chain.getFirst();
     PrivateKey key = key(files.key());
     checkTime(files.certificate(), own, now);
-    checkTime(files.authority(), authority, now);
+    checkTime(files.ca(), authority, now);
     checkSigner(files, own, authority);
     checkIdentity(config, own);
     checkPair(files, own.getPublicKey(), key);
@@ -113,14 +115,13 @@ final class NodeCertificate {
     }
   }
 
-  private static void checkSigner(
-      StorageConfig.Tls files, X509Certificate own, X509Certificate authority)
+  private static void checkSigner(TlsFiles files, X509Certificate own, X509Certificate authority)
       throws StartRefusedException {
     try {
       own.verify(authority.getPublicKey());
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
-          "certificate " + files.certificate() + " was not issued by " + files.authority(), e);
+          "certificate " + files.certificate() + " was not issued by " + files.ca(), e);
     }
   }
 
@@ -139,7 +140,7 @@ final class NodeCertificate {
     }
   }
 
-  private static void checkPair(StorageConfig.Tls files, PublicKey publicKey, PrivateKey key)
+  private static void checkPair(TlsFiles files, PublicKey publicKey, PrivateKey key)
       throws StartRefusedException {
     try {
       byte[] probe = "skerry".getBytes(StandardCharsets.US_ASCII);

@@ -1,5 +1,7 @@
 package io.skerry.storage.server;
 
+import io.skerry.daemon.config.ByteSize;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
@@ -20,6 +22,7 @@ import io.skerry.storage.rpc.Onward;
 import io.skerry.storage.scrub.DamagedCopies;
 import io.skerry.storage.scrub.Doubts;
 import io.skerry.storage.scrub.Scrub;
+import io.skerry.storage.scrub.ScrubPace;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.storage.store.StartRefusedException;
@@ -92,13 +95,13 @@ public final class StorageServer implements AutoCloseable {
     ChunkPort.tryOut(config.statusListen());
     boolean started = false;
     try {
-      disks = kept(DiskSet.open(config.disks(), Clock.systemUTC()));
+      disks = kept(DiskSet.open(diskSpec(config), Clock.systemUTC()));
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
       DataDirectory first = disks.directories().getFirst();
       KeptServers metadata =
           new KeptServers(
-              config.metadataServers(), first.directory(), new ServersLog(), first::note);
+              config.metadataAddresses(), first.directory(), new ServersLog(), first::note);
       PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
       membership = kept(membership(tls, leaders, metadata));
@@ -128,7 +131,7 @@ public final class StorageServer implements AutoCloseable {
   }
 
   private TaskDesk desk(ChunkFetcher fetcher) {
-    var limits = new FetchLimits(config.repairBytesPerSecond(), disks.directories().size());
+    var limits = new FetchLimits(config.repair().maxRate().bytes(), disks.directories().size());
     return new TaskDesk(
         disks.store(), fetcher, membership, disks::space, counters, damaged, limits);
   }
@@ -259,7 +262,7 @@ public final class StorageServer implements AutoCloseable {
   private ChunkCalls calls(ExecutorService workers, ScheduledExecutorService timer) {
     int streams =
         (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) STREAMS_MIN, STREAMS_MAX);
-    int writes = Math.max(1, streams / config.writeWindowMebibytes());
+    int writes = (int) Math.max(1, ((long) streams << 20) / config.writeWindow().bytes());
     StallWatch stalls = new StallWatch(STALL_PATIENCE, System::nanoTime);
     stalls.start(timer);
     return new ChunkCalls(
@@ -281,7 +284,7 @@ public final class StorageServer implements AutoCloseable {
         disk.store(),
         damaged,
         doubts,
-        config.scrubPace(),
+        new ScrubPace(config.scrub().interval(), config.scrub().maxRate().bytes()),
         new Scrub.Around(
             disks.store(),
             () ->
@@ -394,5 +397,16 @@ public final class StorageServer implements AutoCloseable {
         log.atError().setCause(e).log("stop-failed");
       }
     }
+  }
+
+  static DiskSet.Spec diskSpec(StorageConfig config) {
+    return new DiskSet.Spec(
+        config.cluster(),
+        config.node(),
+        config.dataDir(),
+        config.capacity().map(ByteSize::bytes).orElse(0L),
+        config.minFreeSpace().map(ByteSize::bytes).orElse(0L),
+        config.diskTimeout().toSeconds(),
+        config.bufferedWrites());
   }
 }

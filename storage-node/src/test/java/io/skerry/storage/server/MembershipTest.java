@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.ChunkGrant;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;

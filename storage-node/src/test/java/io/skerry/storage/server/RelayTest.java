@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.types.Capability;

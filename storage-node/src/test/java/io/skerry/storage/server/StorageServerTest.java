@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.ErrorDetail;

@@ -31,13 +31,13 @@ public record NodeFolder(Path directory, String name, int port, int statusPort) 
         listen: 127.0.0.1:%d
         advertise: 127.0.0.1:%d
         statusListen: 127.0.0.1:%d
-        data: data
-        minFreeBytes: 1048576
+        dataDir: data
+        minFreeSpace: 1048576
         metadataServers: [%s]
         tls:
           certificate: conf/tls/certificate.pem
           key: conf/tls/key.pem
-          authority: conf/tls/authority.pem
+          ca: conf/tls/authority.pem
         """
             .formatted(
                 authority.cluster(),

@@ -52,7 +52,7 @@ public final class ClusterProcess {
       yaml.append("  %s:\n".formatted(user));
       yaml.append("    certificate: %s\n".formatted(identity.resolve("certificate.pem")));
       yaml.append("    key: %s\n".formatted(identity.resolve("key.pem")));
-      yaml.append("    authority: %s\n".formatted(identity.resolve("authority.pem")));
+      yaml.append("    ca: %s\n".formatted(identity.resolve("authority.pem")));
     }
     return yaml.toString();
   }

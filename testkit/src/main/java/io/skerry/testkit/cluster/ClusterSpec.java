@@ -18,7 +18,7 @@ public record ClusterSpec(
     int storage,
     int sites,
     String heap,
-    SortedMap<String, Long> settings,
+    SortedMap<String, String> settings,
     long capacityBytes,
     String processes) {
   public ClusterSpec {
@@ -51,8 +51,8 @@ public record ClusterSpec(
   }
 
   /// The same with one setting of the metadata servers, which `init` writes with its default.
-  public ClusterSpec withSetting(String key, long value) {
-    SortedMap<String, Long> more = new TreeMap<>(settings);
+  public ClusterSpec withSetting(String key, String value) {
+    SortedMap<String, String> more = new TreeMap<>(settings);
     more.put(key, value);
     return new ClusterSpec(metadata, storage, sites, heap, more, capacityBytes, processes);
   }

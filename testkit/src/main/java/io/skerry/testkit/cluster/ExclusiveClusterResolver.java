@@ -40,7 +40,7 @@ final class ExclusiveClusterResolver implements ParameterResolver {
     return ClusterSpec.standard()
         .withStorage(ExclusiveCluster.STORAGE_NODES)
         .withSites(3)
-        .withSetting("holdMillis", HOLD_MILLIS);
+        .withSetting("openFileLease", HOLD_MILLIS + "ms");
   }
 
   /// One that the last class has started again may still be on its way: with the next kill there

@@ -1,14 +1,15 @@
 package io.skerry.testkit.cluster;
 
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.localcluster.ServerRole;
 import io.skerry.metadata.raft.NodeTuning;
-import io.skerry.metadata.server.ConfigFile;
 import io.skerry.metadata.server.MetadataServer;
 import io.skerry.metadata.server.Refusal;
-import io.skerry.storage.server.StorageConfig;
 import io.skerry.storage.server.StorageServer;
 import io.skerry.storage.store.StartRefusedException;
-import io.skerry.worker.WorkerConfig;
 import io.skerry.worker.WorkerServer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -39,7 +40,7 @@ final class InProcessServer {
       if (role == ServerRole.METADATA) {
         NodeTuning.prepareProcess();
         var server =
-            MetadataServer.start(ConfigFile.read(config), InstantSource.system(), this::fail);
+            MetadataServer.start(MetadataConfig.read(config), InstantSource.system(), this::fail);
         stop = server::close;
         abort = server::abort;
       } else if (role == ServerRole.STORAGE) {
@@ -53,7 +54,10 @@ final class InProcessServer {
         abort = server::close;
         inBackground(server::awaitReady);
       }
-    } catch (Refusal | StartRefusedException | io.skerry.worker.StartRefusedException e) {
+    } catch (ConfigException
+        | Refusal
+        | StartRefusedException
+        | io.skerry.worker.StartRefusedException e) {
       throw new IllegalStateException(config + ": " + e.getMessage(), e);
     }
   }

@@ -225,8 +225,8 @@ public final class LocalCluster implements AutoCloseable {
       unchecked(() -> new Members(layout, admin).join(server.node()));
     }
     if (role == ServerRole.STORAGE) {
-      server.configure("capacityBytes", Long.toString(spec.capacityBytes()));
-      server.configure("minFreeBytes", "67108864");
+      server.configure("capacity", Long.toString(spec.capacityBytes()));
+      server.configure("minFreeSpace", "67108864");
     }
     launch(server);
     return server;
@@ -244,7 +244,7 @@ public final class LocalCluster implements AutoCloseable {
     Main.makeCluster(Files.writeString(file, extra, StandardOpenOption.APPEND));
     for (LocalNode node : founders) {
       for (var setting : spec.settings().entrySet()) {
-        layout.configure(node, setting.getKey(), setting.getValue().toString());
+        layout.configure(node, setting.getKey(), setting.getValue());
       }
     }
   }

@@ -91,7 +91,7 @@ abstract class NioFeatures extends NioChannels {
               .formatted(
                   String.join("\", \"", cluster().metadataServers()),
                   ("certificate: %1$s/certificate.pem, key: %1$s/key.pem,"
-                          + " authority: %1$s/authority.pem")
+                          + " ca: %1$s/authority.pem")
                       .formatted(identity)));
       Map<String, Object> environment = Map.of("config", config, "site", "a");
       try (FileSystem here = FileSystems.newFileSystem(URI.create("skerry://here"), environment)) {

@@ -43,7 +43,7 @@ public record CliRun(Path home) {
       Path folder = cluster.identity(user);
       yaml.append("  ").append(user).append(": {certificate: \"");
       yaml.append(folder.resolve("certificate.pem")).append("\", key: \"");
-      yaml.append(folder.resolve("key.pem")).append("\", authority: \"");
+      yaml.append(folder.resolve("key.pem")).append("\", ca: \"");
       yaml.append(folder.resolve("authority.pem")).append("\"}\n");
     }
     Path config = home.resolve(".config/skerry/config.yaml");

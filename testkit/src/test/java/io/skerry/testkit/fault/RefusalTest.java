@@ -150,10 +150,10 @@ class RefusalTest {
   void configurationsThatAreWrong() throws Exception {
     Files.writeString(config("s1"), Files.readString(config("s1")) + "colour: blue\n");
     int line = Files.readAllLines(config("s1")).size();
-    assertRefused("s1", "storage.yaml", "unknown key colour in line " + line);
+    assertRefused("s1", "storage.yaml:" + line, "unknown key \"colour\"");
     Files.writeString(config("m1"), Files.readString(config("m1")) + "colour: blue\n");
     line = Files.readAllLines(config("m1")).size();
-    assertRefused("m1", "metadata.yaml in line " + line, "unknown key \"colour\"");
+    assertRefused("m1", "metadata.yaml:" + line, "unknown key \"colour\"");
   }
 
   @Test

@@ -50,9 +50,9 @@ class HistoryUnderPartitionsTest {
   private static final ClusterSpec SPEC =
       new ClusterSpec(3, 0, 1, "256m")
           .withProcesses()
-          .withSetting("electionTimeoutMillis", ELECTION.toMillis())
-          .withSetting("nodeLeaseMillis", 3_000)
-          .withSetting("holdMillis", 2_000);
+          .withSetting("electionTimeout", ELECTION.toMillis() + "ms")
+          .withSetting("nodeLease", "3s")
+          .withSetting("openFileLease", "2s");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path directory;

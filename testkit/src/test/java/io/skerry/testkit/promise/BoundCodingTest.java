@@ -43,10 +43,10 @@ class BoundCodingTest {
   void fragmentsLieAtTheSitesOfTheirNamespace() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 4, 4, "192m")
-            .withSetting("holdMillis", 2_000)
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("nodeOutMillis", 5_000)
-            .withSetting("placementGroupsPerNode", 2);
+            .withSetting("openFileLease", "2s")
+            .withSetting("nodeLease", "3s")
+            .withSetting("nodeOutTimeout", "5s")
+            .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = cluster.connect("admin")) {
       ClusterAdmin calls = admin.cluster();

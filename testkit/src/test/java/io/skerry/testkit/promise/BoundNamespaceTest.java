@@ -40,10 +40,10 @@ class BoundNamespaceTest {
   void contentsAreWrittenAndRepairedAtTheirSiteOnly() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 3, 2, "256m")
-            .withSetting("holdMillis", 2_000)
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("nodeOutMillis", 5_000)
-            .withSetting("placementGroupsPerNode", 2);
+            .withSetting("openFileLease", "2s")
+            .withSetting("nodeLease", "3s")
+            .withSetting("nodeOutTimeout", "5s")
+            .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = Skerry.connect(cluster.config("admin", "b"))) {
       NamespaceSpec wish = NamespaceSpec.of("here").withSites(SiteCopies.parse("a=2"));

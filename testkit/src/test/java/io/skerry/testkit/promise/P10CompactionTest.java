@@ -60,7 +60,9 @@ class P10CompactionTest {
   @Test
   void aDatabaseComesTogetherAgainWhileItIsUsedAndAWorkerDies() throws Exception {
     ClusterSpec spec =
-        new ClusterSpec(1, 3, 1, "256m").withProcesses("w1").withSetting("holdMillis", HOLD_MILLIS);
+        new ClusterSpec(1, 3, 1, "256m")
+            .withProcesses("w1")
+            .withSetting("openFileLease", HOLD_MILLIS + "ms");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {

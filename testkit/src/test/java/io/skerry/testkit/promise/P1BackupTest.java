@@ -42,8 +42,8 @@ class P1BackupTest {
   void everyBackedUpFileOutlivesAllMetadataServers() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 3, 1, "256m")
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("holdMillis", 2_000);
+            .withSetting("nodeLease", "3s")
+            .withSetting("openFileLease", "2s");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"))) {
       Path backup = directory.resolve("backup");
       int acknowledged;

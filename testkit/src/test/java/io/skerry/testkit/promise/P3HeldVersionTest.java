@@ -57,7 +57,7 @@ class P3HeldVersionTest {
   private final LocalCluster cluster;
 
   P3HeldVersionTest(@TempDir Path directory) {
-    ClusterSpec spec = ClusterSpec.standard().withSetting("holdMillis", HOLD_MILLIS);
+    ClusterSpec spec = ClusterSpec.standard().withSetting("openFileLease", HOLD_MILLIS + "ms");
     this.directory = directory;
     this.cluster = LocalCluster.start(spec, directory.resolve("cluster"));
   }

@@ -43,7 +43,7 @@ class P4KeyRotationTest {
   @Test
   void keysChangeUnderClientsAndAreDestroyedForGood() throws Exception {
     ClusterSpec spec =
-        new ClusterSpec(3, 3, 1, "256m").withProcesses("m.").withSetting("nodeLeaseMillis", 3_000);
+        new ClusterSpec(3, 3, 1, "256m").withProcesses("m.").withSetting("nodeLease", "3s");
     Path backup = directory.resolve("backup");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"))) {
       Path keyFile = directory.resolve("cluster/keys/master.key");

@@ -47,8 +47,7 @@ class P5AuditTest {
 
   @Test
   void permittedCallsAreWrittenWithTheirFiles() throws Exception {
-    ClusterSpec spec =
-        new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("auditLevel", 2);
+    ClusterSpec spec = new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("audit", "all");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {

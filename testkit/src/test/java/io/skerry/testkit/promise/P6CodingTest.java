@@ -16,9 +16,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -52,10 +50,10 @@ class P6CodingTest {
   void fragmentsStandInForCopies() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, NODES, 1, "192m")
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("nodeOutMillis", 5_000)
-            .withSetting("holdMillis", HOLD_MILLIS)
-            .withSetting("placementGroupsPerNode", 2);
+            .withSetting("nodeLease", "3s")
+            .withSetting("nodeOutTimeout", "5s")
+            .withSetting("openFileLease", HOLD_MILLIS + "ms")
+            .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
@@ -144,8 +142,7 @@ class P6CodingTest {
       throws Exception {
     cluster.stop("s5");
     StoppedNode.flipBytes(cluster, "s5", 1);
-    Path settings = cluster.server("s5").directory().resolve("conf/storage.yaml");
-    Files.writeString(settings, "scrubSeconds: 3\n", StandardOpenOption.APPEND);
+    cluster.server("s5").configure("scrub.interval", "3s");
     cluster.restart("s5");
     await()
         .atMost(PATIENCE)

@@ -50,9 +50,9 @@ class P6RecodingTest {
         new ClusterSpec(1, 4, 1, "192m")
             .withProcesses("w1")
             .withCapacity(1L << 30)
-            .withSetting("holdMillis", 2_000)
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("placementGroupsPerNode", 2);
+            .withSetting("openFileLease", "2s")
+            .withSetting("nodeLease", "3s")
+            .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry admin = Skerry.connect(cluster.config("admin", "a").withMemoryBytes(128L << 20))) {
       ClusterAdmin calls = admin.cluster();

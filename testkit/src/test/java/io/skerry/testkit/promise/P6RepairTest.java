@@ -15,7 +15,6 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -74,13 +73,13 @@ class P6RepairTest {
     ClusterSpec spec =
         ClusterSpec.standard()
             .withStorage(4)
-            .withSetting("nodeLeaseMillis", 3_000)
-            .withSetting("nodeOutMillis", OUT_MILLIS)
-            .withSetting("sessionLeaseMillis", 6_000) // two tries to renew fit into OUT_MILLIS
-            .withSetting("holdMillis", 4_000)
-            .withSetting("balancePercent", BAND)
+            .withSetting("nodeLease", "3s")
+            .withSetting("nodeOutTimeout", OUT_MILLIS + "ms")
+            .withSetting("sessionLease", "6s") // two tries to renew fit into OUT_MILLIS
+            .withSetting("openFileLease", "4s")
+            .withSetting("rebalance.threshold", String.valueOf(BAND))
             .withCapacity(CAPACITY)
-            .withSetting("placementGroupsPerNode", 4);
+            .withSetting("placement.groupsPerNode", "4");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
@@ -207,8 +206,7 @@ class P6RepairTest {
     String slow = "s6";
     cluster.kill("s3");
     cluster.kill(slow);
-    Path config = cluster.server(slow).directory().resolve("conf/storage.yaml");
-    Files.writeString(config, "repairBytesPerSecond: 1\n" + Files.readString(config));
+    cluster.server(slow).configure("repair.maxRate", "1");
     cluster.restart(slow);
     await().atMost(PATIENCE).pollInterval(POLL).until(() -> fetched(cluster, slow) > 0);
     await()

@@ -80,7 +80,7 @@ class P7CertificatesEndedTest {
         clusters:
           test: {servers: ["127.0.0.1:1"], identity: alice}
         identities:
-          alice: {certificate: c, key: k, authority: a}
+          alice: {certificate: c, key: k, ca: a}
         """);
     return new CliRun(directory)
         .run(List.of("--timeout", "1", "ls", "/demo")).errorLines().stream()

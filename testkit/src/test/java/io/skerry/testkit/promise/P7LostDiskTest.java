@@ -47,14 +47,14 @@ class P7LostDiskTest {
     for (String name : List.of("one", "two", "three")) {
       disks.add(PluggedDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
     }
-    server.configure("data", "[one, two, three]");
-    server.configure("diskTimeoutSeconds", "12");
+    server.configure("dataDir", "[one, two, three]");
+    server.configure("diskTimeout", "12s");
   }
 
   @Test
   void aNodeGoesOnWithoutSomeOfItsDisksAndTakesThemBack() throws Exception {
     ClusterSpec spec =
-        new ClusterSpec(1, 3, 1, "256m").withProcesses("s1").withSetting("holdMillis", 2_000);
+        new ClusterSpec(1, 3, 1, "256m").withProcesses("s1").withSetting("openFileLease", "2s");
     try (LocalCluster cluster = LocalCluster.start(spec, directory, this::withThreeDisks);
         Skerry admin = cluster.connect("admin")) {
       write(admin, 0, FILES);

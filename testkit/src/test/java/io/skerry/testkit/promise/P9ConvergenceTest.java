@@ -17,9 +17,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +49,7 @@ class P9ConvergenceTest {
 
   @BeforeAll
   static void start() {
-    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("placementGroupsPerNode", 4);
+    ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withSetting("placement.groupsPerNode", "4");
     cluster = LocalCluster.start(spec, directory.resolve("cluster"));
   }
 
@@ -98,8 +96,7 @@ class P9ConvergenceTest {
       cluster.stop("s1");
       int found = rot("s1", Integer.MAX_VALUE);
       assertTrue(found > 2, "large and small chunks: " + found);
-      Path settings = cluster.server("s1").directory().resolve("conf/storage.yaml");
-      Files.writeString(settings, "scrubSeconds: 6\n", StandardOpenOption.APPEND);
+      cluster.server("s1").configure("scrub.interval", "6s");
       cluster.restart("s1");
       awaitReplaced("s1", found);
 

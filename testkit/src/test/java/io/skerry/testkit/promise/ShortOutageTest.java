@@ -40,7 +40,7 @@ final class ShortOutageTest {
   @BeforeAll
   static void start() {
     ClusterSpec spec =
-        new ClusterSpec(1, 3, 1, "256m").withSetting("sessionLeaseMillis", LEASE.toMillis());
+        new ClusterSpec(1, 3, 1, "256m").withSetting("sessionLease", LEASE.toMillis() + "ms");
     cluster = LocalCluster.start(spec, directory);
   }
 

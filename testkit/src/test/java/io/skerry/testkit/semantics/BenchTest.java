@@ -31,7 +31,7 @@ class BenchTest {
     cli.succeed("mkdir", "/demo/measured");
     Path config = home.resolve(".config/skerry/config.yaml");
     Path cache = home.resolve("kept");
-    String keeping = "    contentCacheMegabytes: 64\n    contentCacheDirectory: " + cache + "\n";
+    String keeping = "    contentCacheSize: 64MiB\n    contentCacheDir: " + cache + "\n";
     Files.writeString(
         config, Files.readString(config).replace("identities:\n", keeping + "identities:\n"));
     String command =

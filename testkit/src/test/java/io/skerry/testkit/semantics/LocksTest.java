@@ -48,7 +48,7 @@ final class LocksTest {
 
   @BeforeAll
   static void start() {
-    ClusterSpec spec = ClusterSpec.standard().withSetting("sessionLeaseMillis", LEASE_MILLIS);
+    ClusterSpec spec = ClusterSpec.standard().withSetting("sessionLease", LEASE_MILLIS + "ms");
     cluster = LocalCluster.start(spec, directory);
   }
 

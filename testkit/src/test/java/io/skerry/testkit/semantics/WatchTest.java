@@ -42,7 +42,9 @@ class WatchTest {
   @BeforeAll
   static void start() {
     ClusterSpec spec =
-        ClusterSpec.standard().withStorage(0).withSetting("feedEventsMax", EVENTS_KEPT);
+        ClusterSpec.standard()
+            .withStorage(0)
+            .withSetting("changeFeed.maxEvents", String.valueOf(EVENTS_KEPT));
     cluster = LocalCluster.start(spec, directory);
   }
 

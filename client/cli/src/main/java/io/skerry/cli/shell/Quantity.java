@@ -1,17 +1,14 @@
 package io.skerry.cli.shell;
 
-import java.math.BigDecimal;
+import io.skerry.proto.types.Units;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Numbers of bytes and spans of time as people read and write them.
 public final class Quantity {
   private static final String UNITS = "KMGTPE";
   private static final double UNIT = 1024;
   private static final String NO_LIMIT = "none";
-  private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhd])");
 
   private Quantity() {}
 
@@ -35,18 +32,10 @@ public final class Quantity {
   ///
   /// @throws Failure naming the text when it is none
   public static long bytes(String text) {
-    String upper = text.strip().toUpperCase(Locale.ROOT);
-    String plain = upper.replaceFirst("(IB|B)$", "");
-    int unit = plain.isEmpty() ? -1 : UNITS.indexOf(plain.charAt(plain.length() - 1));
-    String digits = unit < 0 ? plain : plain.substring(0, plain.length() - 1);
     try {
-      double value = new BigDecimal(digits).doubleValue() * Math.pow(UNIT, unit + 1.0);
-      if (value < 0 || value > Long.MAX_VALUE) {
-        throw new NumberFormatException(digits);
-      }
-      return (long) value;
-    } catch (NumberFormatException e) {
-      throw Failure.usage("not a size: \"" + text + "\" (use for example 10, 64K, 1.5M, 2G)");
+      return Units.parseSize(text);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage(String.valueOf(e.getMessage()));
     }
   }
 
@@ -68,29 +57,21 @@ public final class Quantity {
   ///
   /// @throws Failure naming the text when it is none
   public static Duration duration(String text) {
-    Matcher parts = TIME.matcher(text);
-    if (!parts.matches()) {
-      throw Failure.usage("not a time: \"" + text + "\" (use for example 90s, 30m, 12h, 7d)");
+    Duration duration;
+    try {
+      duration = Units.parseDuration(text);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage(String.valueOf(e.getMessage()));
     }
-    long count = Long.parseLong(parts.group(1));
-    return switch (parts.group(2)) {
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    if (duration.toMillisPart() != 0) {
+      throw Failure.usage("this duration must be a whole number of seconds, not " + text);
+    }
+    return duration;
   }
 
   /// As {@link #duration} reads it.
   public static String ofDuration(Duration time) {
-    long seconds = time.toSeconds();
-    if (seconds % 86_400 == 0) {
-      return time.toDays() + "d";
-    }
-    if (seconds % 3_600 == 0) {
-      return time.toHours() + "h";
-    }
-    return seconds % 60 == 0 ? time.toMinutes() + "m" : seconds + "s";
+    return Units.formatDuration(time.withNanos(0));
   }
 
   /// Seconds with as many digits as help: 0.08 s, 2.4 s, 31 s.

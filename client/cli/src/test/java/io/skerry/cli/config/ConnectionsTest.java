@@ -44,8 +44,8 @@ class ConnectionsTest {
           prod: {servers: ["m1:1", "m2:2"], site: b, identity: alice}
           test: {servers: ["t1:1"], identity: alice}
         identities:
-          alice: {cluster: prod, certificate: p/c.pem, key: p/k.pem, authority: p/a.pem}
-          alice@test: {cluster: test, certificate: t/c.pem, key: t/k.pem, authority: t/a.pem}
+          alice: {cluster: prod, certificate: p/c.pem, key: p/k.pem, ca: p/a.pem}
+          alice@test: {cluster: test, certificate: t/c.pem, key: t/k.pem, ca: t/a.pem}
         """);
   }
 

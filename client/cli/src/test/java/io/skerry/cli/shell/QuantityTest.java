@@ -34,7 +34,7 @@ class QuantityTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "7", "d", "-1d", "1w", "1.5h", "99999999999d"})
+  @ValueSource(strings = {"", "7", "d", "-1d", "1w", "1.5h", "500ms", "99999999999d"})
   void whatIsNoTimeIsRefused(String text) {
     assertThrows(Failure.class, () -> Quantity.duration(text));
   }

@@ -2,6 +2,7 @@ package io.skerry.client.config;
 
 import io.skerry.client.ClientConfig;
 import io.skerry.client.ContentCache;
+import io.skerry.proto.types.Units;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,13 +18,6 @@ import java.util.TreeMap;
 /// An identity is listed as `NAME`, or as `NAME@PROFILE` when the same name is used at several
 /// clusters; its field `cluster` says which profile it belongs to.
 public record ClientFile(Path path, Optional<Yaml> content) {
-  private static final String METADATA_CACHE = "metadataCacheMegabytes";
-  private static final String METADATA_STALENESS = "metadataStalenessSeconds";
-  private static final String FOLLOWER_READS = "followerReads";
-  private static final String BLOCK_CACHE = "blockCacheMegabytes";
-  private static final String CONTENT_CACHE = "contentCacheMegabytes";
-  private static final String CONTENT_DIRECTORY = "contentCacheDirectory";
-
   /// Beside the hints.
   static final String CONTENT_FOLDER = "content";
 
@@ -37,7 +31,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
     if (!Files.exists(path)) {
       return new ClientFile(path, Optional.empty());
     }
-    Yaml yaml = Yaml.read(path).onlyKeys("default", "clusters", "identities");
+    Yaml yaml = Yaml.read(path).onlyKeys(ClientKey.Section.TOP.keys());
     return new ClientFile(path, Optional.of(yaml));
   }
 
@@ -64,18 +58,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
 
   private Profile profile(Yaml yaml, String name, Path hints) {
     Yaml cluster =
-        yaml.section("clusters")
-            .section(name)
-            .onlyKeys(
-                "servers",
-                "site",
-                "identity",
-                METADATA_CACHE,
-                METADATA_STALENESS,
-                FOLLOWER_READS,
-                BLOCK_CACHE,
-                CONTENT_CACHE,
-                CONTENT_DIRECTORY);
+        yaml.section("clusters").section(name).onlyKeys(ClientKey.Section.CLUSTER.keys());
     List<String> servers = cluster.texts("servers");
     if (servers.isEmpty()) {
       throw new ConfigurationException(cluster.where() + ": \"servers\" is missing");
@@ -87,52 +70,38 @@ public record ClientFile(Path path, Optional<Yaml> content) {
         cluster.text("identity"),
         identities(yaml, name),
         metadata(cluster),
-        (long) megabytes(cluster, BLOCK_CACHE) << 20,
+        ClientKey.BLOCK_CACHE_SIZE.read(cluster, Units::parseSize),
         content(cluster, hints.resolveSibling(CONTENT_FOLDER)),
         Optional.of(hints));
   }
 
   /// @param usual the directory if none is named
   private Optional<ContentCache> content(Yaml cluster, Path usual) {
-    Optional<Path> directory = cluster.text(CONTENT_DIRECTORY).map(folder()::resolve);
-    int megabytes = cluster.number(CONTENT_CACHE, 0);
-    if (megabytes == 0 && directory.isEmpty()) {
+    Optional<Path> directory = cluster.text(ClientKey.CONTENT_CACHE_DIR.key).map(folder()::resolve);
+    long bytes = ClientKey.CONTENT_CACHE_SIZE.read(cluster, Units::parseSize);
+    if (bytes == 0 && directory.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(new ContentCache(directory.orElse(usual), (long) megabytes << 20));
+      return Optional.of(new ContentCache(directory.orElse(usual), bytes));
     } catch (IllegalArgumentException e) {
-      throw new ConfigurationException(
-          cluster.where() + ": \"" + CONTENT_CACHE + "\" must be 64 at least");
+      throw ClientKey.CONTENT_CACHE_SIZE.invalid(cluster, "must be at least 64MiB");
     }
-  }
-
-  private static int megabytes(Yaml cluster, String key) {
-    int megabytes = cluster.number(key, 0);
-    if (megabytes < 0) {
-      throw new ConfigurationException(cluster.where() + ": \"" + key + "\" must not be negative");
-    }
-    return megabytes;
   }
 
   private static Profile.KeptMetadata metadata(Yaml cluster) {
-    int megabytes = megabytes(cluster, METADATA_CACHE);
-    int seconds = cluster.number(METADATA_STALENESS, 0);
-    if (seconds < 0 || seconds > ClientConfig.METADATA_STALENESS_MAX.toSeconds()) {
-      throw new ConfigurationException(
-          cluster.where()
-              + ": \""
-              + METADATA_STALENESS
-              + "\" must be between 0 and "
-              + ClientConfig.METADATA_STALENESS_MAX.toSeconds());
+    long bytes = ClientKey.METADATA_CACHE_SIZE.read(cluster, Units::parseSize);
+    Duration staleness = ClientKey.METADATA_MAX_STALENESS.read(cluster, Units::parseDuration);
+    if (staleness.compareTo(ClientConfig.METADATA_STALENESS_MAX) > 0) {
+      throw ClientKey.METADATA_MAX_STALENESS.invalid(
+          cluster, "must be at most " + Units.formatDuration(ClientConfig.METADATA_STALENESS_MAX));
     }
-    boolean followers = cluster.flag(FOLLOWER_READS);
-    if ((followers || seconds > 0) && megabytes == 0) {
-      String key = followers ? FOLLOWER_READS : METADATA_STALENESS;
-      throw new ConfigurationException(
-          cluster.where() + ": \"" + key + "\" needs \"" + METADATA_CACHE + '"');
+    boolean followers = cluster.flag(ClientKey.FOLLOWER_READS.key);
+    if ((followers || !staleness.isZero()) && bytes == 0) {
+      ClientKey key = followers ? ClientKey.FOLLOWER_READS : ClientKey.METADATA_MAX_STALENESS;
+      throw key.invalid(cluster, "requires " + ClientKey.METADATA_CACHE_SIZE.key);
     }
-    return new Profile.KeptMetadata((long) megabytes << 20, Duration.ofSeconds(seconds), followers);
+    return new Profile.KeptMetadata(bytes, staleness, followers);
   }
 
   /// The identities that may be used at this profile, by their plain names.
@@ -176,7 +145,7 @@ public record ClientFile(Path path, Optional<Yaml> content) {
                 "cluster", profile,
                 "certificate", files.resolve("certificate.pem").toString(),
                 "key", files.resolve("key.pem").toString(),
-                "authority", files.resolve("authority.pem").toString())));
+                "ca", files.resolve("authority.pem").toString())));
     values.putIfAbsent("default", profile);
     values.put("clusters", clusters);
     values.put("identities", identities);

@@ -115,13 +115,13 @@ public record Profile(
   static SortedMap<String, Identity> identities(Yaml section, Path folder) {
     SortedMap<String, Identity> identities = new TreeMap<>();
     for (String name : section.values().keySet()) {
-      Yaml one = section.section(name).onlyKeys("cluster", "certificate", "key", "authority");
+      Yaml one = section.section(name).onlyKeys(ClientKey.Section.IDENTITY.keys());
       identities.put(
           name,
           new Identity(
               folder.resolve(one.textOrFail("certificate")),
               folder.resolve(one.textOrFail("key")),
-              folder.resolve(one.textOrFail("authority"))));
+              folder.resolve(one.textOrFail("ca"))));
     }
     return identities;
   }

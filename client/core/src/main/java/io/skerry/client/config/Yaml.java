@@ -71,7 +71,8 @@ public record Yaml(String where, Map<String, Object> values) {
     Set<String> allowed = Set.of(known);
     for (String key : values.keySet()) {
       if (!allowed.contains(key)) {
-        throw new ConfigurationException(where + ": unknown key \"" + key + '"');
+        throw new ConfigurationException(
+            where + ": unknown key \"" + key + "\"; valid keys: " + String.join(", ", known));
       }
     }
     return this;

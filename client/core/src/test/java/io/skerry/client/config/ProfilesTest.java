@@ -29,7 +29,7 @@ class ProfilesTest {
         servers: ["h:1", "h:2"]
         identity: alice
         identities:
-          alice: {certificate: c.pem, key: k.pem, authority: a.pem}
+          alice: {certificate: c.pem, key: k.pem, ca: a.pem}
         """);
   }
 
@@ -55,7 +55,7 @@ class ProfilesTest {
   @Test
   void aProfileSaysHowMuchMemoryAnswersMayTake() throws IOException {
     Path file = directory.resolve("config.yaml");
-    String keeping = "clusters: {far: {servers: [\"h:3\"], metadataCacheMegabytes: 8}}";
+    String keeping = "clusters: {far: {servers: [\"h:3\"], metadataCacheSize: 8MiB}}";
     Files.writeString(file, keeping);
     assertEquals(8L << 20, configured(file).metadata().cacheBytes());
     assertEquals(0, named("here").metadata().cacheBytes());
@@ -63,13 +63,13 @@ class ProfilesTest {
     Files.writeString(file, keeping.replace("8", "-1"));
     ConfigurationException refused =
         assertThrows(ConfigurationException.class, () -> configured(file));
-    assertTrue(String.valueOf(refused.getMessage()).contains("metadataCacheMegabytes"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("metadataCacheSize"));
   }
 
   @Test
   void aProfileSaysHowMuchMemoryBlocksMayTake() throws IOException {
     Path file = directory.resolve("config.yaml");
-    Files.writeString(file, "clusters: {far: {servers: [\"h:3\"], blockCacheMegabytes: 4096}}");
+    Files.writeString(file, "clusters: {far: {servers: [\"h:3\"], blockCacheSize: 4096MiB}}");
     assertEquals(4L << 30, configured(file).blockCacheBytes());
     assertEquals(0, named("here").blockCacheBytes());
   }
@@ -78,32 +78,32 @@ class ProfilesTest {
   void aProfileSaysHowOldAnswersMayBe() throws IOException {
     Path file = directory.resolve("config.yaml");
     String old =
-        "clusters: {far: {servers: [\"h:3\"], metadataCacheMegabytes: 8,"
-            + " metadataStalenessSeconds: 5}}";
+        "clusters: {far: {servers: [\"h:3\"], metadataCacheSize: 8MiB,"
+            + " metadataMaxStaleness: 5s}}";
     Files.writeString(file, old);
     assertEquals(Duration.ofSeconds(5), configured(file).metadata().staleness());
     for (String wrong : List.of(old.replace(": 5", ": 21"), old.replace(": 8", ": 0"))) {
       Files.writeString(file, wrong);
       ConfigurationException refused =
           assertThrows(ConfigurationException.class, () -> configured(file));
-      assertTrue(String.valueOf(refused.getMessage()).contains("metadataStalenessSeconds"));
+      assertTrue(String.valueOf(refused.getMessage()).contains("metadataMaxStaleness"));
     }
   }
 
   @Test
   void contentsAreKeptWhereTheFileSays() throws Exception {
     Path file = directory.resolve("config.yaml");
-    String usual = "clusters: {far: {servers: [\"h:3\"], contentCacheMegabytes: 100}}";
+    String usual = "clusters: {far: {servers: [\"h:3\"], contentCacheSize: 100MiB}}";
     Files.writeString(file, usual);
     Path folder = directory.resolve(".cache/skerry/content");
     assertEquals(Optional.of(new ContentCache(folder, 100 << 20)), configured(file).content());
-    Files.writeString(file, usual.replace("100", "64, contentCacheDirectory: here"));
+    Files.writeString(file, usual.replace("100MiB", "64MiB, contentCacheDir: here"));
     folder = directory.resolve("here");
     assertEquals(Optional.of(new ContentCache(folder, 64 << 20)), configured(file).content());
     Files.writeString(file, usual.replace("100", "63"));
     ConfigurationException refused =
         assertThrows(ConfigurationException.class, () -> configured(file));
-    assertTrue(String.valueOf(refused.getMessage()).contains("contentCacheMegabytes"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("contentCacheSize"));
   }
 
   private Profile configured(Path file) {

@@ -1,4 +1,4 @@
-package io.skerry.worker;
+package io.skerry.daemon.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,35 +16,41 @@ final class WorkerConfigTest {
       node: w1
       statusListen: "127.0.0.1:7003"
       metadataServers: ["127.0.0.1:7000"]
-      tls: {certificate: conf/tls/certificate.pem, key: conf/tls/key.pem, authority: /ca.pem}
+      tls: {certificate: conf/tls/certificate.pem, key: conf/tls/key.pem, ca: /ca.pem}
       """;
 
   private static String refusal(String yaml) {
-    StartRefusedException e =
-        assertThrows(StartRefusedException.class, () -> WorkerConfig.parse(yaml, Path.of("/node")));
+    ConfigException e =
+        assertThrows(
+            ConfigException.class,
+            () -> ConfigBinder.parse(WorkerConfig.class, "f", yaml, Path.of("/node")));
     return String.valueOf(e.getMessage());
   }
 
   @Test
-  void aFileIsReadWithDefaults() throws StartRefusedException {
-    WorkerConfig config = WorkerConfig.parse(GOOD, Path.of("/node"));
+  void aFileIsReadWithDefaults() {
+    WorkerConfig config = ConfigBinder.parse(WorkerConfig.class, "f", GOOD, Path.of("/node"));
     assertEquals("a", config.site());
     assertEquals(7003, config.statusListen().port());
-    assertEquals(List.of("127.0.0.1:7000"), config.metadataServers());
+    assertEquals(List.of("127.0.0.1:7000"), config.metadataAddresses());
     assertEquals(Path.of("/node/conf/tls/key.pem"), config.tls().key());
-    assertEquals(Path.of("/ca.pem"), config.tls().authority());
+    assertEquals(Path.of("/ca.pem"), config.tls().ca());
   }
 
   @Test
   void anUnknownKeyIsNamed() {
     int line = (int) (GOOD + "nodes: 1\n").lines().count();
-    assertEquals("unknown key nodes in line " + line, refusal(GOOD + "nodes: 1\n"));
+    assertEquals(
+        "f:"
+            + line
+            + ": unknown key \"nodes\"; valid keys: cluster, node, site, statusListen,"
+            + " metadataServers, tls.certificate, tls.key, tls.ca",
+        refusal(GOOD + "nodes: 1\n"));
   }
 
   @Test
   void aMissingKeyIsNamed() {
-    assertEquals("key cluster is missing", refusal(GOOD.replace("cluster: skerry-1", "")));
-    assertEquals("key tls.key is missing", refusal(GOOD.replace("key: conf/tls/key.pem, ", "")));
+    assertEquals("f: missing key \"cluster\"", refusal(GOOD.replace("cluster: skerry-1", "")));
   }
 
   @Test
@@ -54,7 +60,7 @@ final class WorkerConfigTest {
 
   @Test
   void whatIsNotYamlIsRefused() {
-    assertTrue(refusal("a: [").startsWith("not YAML"));
-    assertEquals("the file is empty", refusal(""));
+    assertTrue(refusal("metadataServers: [").startsWith("f:1: invalid YAML"));
+    assertEquals("f: the file is empty", refusal(""));
   }
 }

@@ -1,0 +1,27 @@
+package io.skerry.daemon.config;
+
+/// Defaults and descriptions of the keys that occur in more than one file.
+public final class SharedKeys {
+  public static final String DEFAULT_SITE = "a";
+  public static final String DEFAULT_RACK = "r1";
+  public static final String DEFAULT_DATA_GROUPS = "1";
+  public static final String MAX_DATA_GROUPS = "256";
+  public static final String DEFAULT_PLACEMENT_GROUPS = "16";
+  public static final String DEFAULT_REBALANCE_THRESHOLD = "10";
+
+  static final String CLUSTER =
+      "Name of the cluster. Data and certificates of another cluster are rejected.";
+  static final String NODE = "Name of this node. Must match its certificate.";
+  static final String SITE = "Site (data center or region) of this node.";
+  static final String RACK = "Rack of this node within its site.";
+  static final String LISTEN =
+      "Address to bind for requests from clients and other nodes (mutual TLS).";
+  static final String ADVERTISE = "Address at which clients and other nodes reach this node.";
+  static final String STATUS_LISTEN =
+      "Address to bind for /health and /metrics. This is plain HTTP without authentication;"
+          + " keep it on a loopback or trusted address.";
+  static final String METADATA_SERVERS =
+      "Metadata servers to contact at start-up. One reachable server is enough.";
+
+  private SharedKeys() {}
+}

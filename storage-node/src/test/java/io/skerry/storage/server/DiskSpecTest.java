@@ -1,0 +1,29 @@
+package io.skerry.storage.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.storage.disks.DiskSet;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DiskSpecTest {
+  private static final String REQUIRED =
+      "cluster: c\nnode: s\nlisten: h:1\nadvertise: h:1\nstatusListen: h:2\nmetadataServers: h:3\n";
+
+  @Test
+  void configurationReachesTheDisks() {
+    List<Path> data = List.of(Path.of("/s/data"));
+    assertEquals(new DiskSet.Spec("c", "s", data, 0, 0, 60, false), spec(""));
+    assertEquals(
+        new DiskSet.Spec("c", "s", data, 1 << 30, 1024, 5, true),
+        spec("capacity: 1GiB\nminFreeSpace: 1KiB\ndiskTimeout: 5s\nbufferedWrites: true"));
+  }
+
+  private static DiskSet.Spec spec(String yaml) {
+    return StorageServer.diskSpec(
+        ConfigBinder.parse(StorageConfig.class, "f", REQUIRED + yaml, Path.of("/s")));
+  }
+}
