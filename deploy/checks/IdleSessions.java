@@ -1,8 +1,8 @@
-import io.skerry.client.ClientConfig;
-import io.skerry.client.metadata.MetadataCalls;
-import io.skerry.client.metadata.MetadataRouter;
-import io.skerry.client.metadata.Sessions;
-import io.skerry.client.transport.Channels;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.rpc.MetadataRouter;
+import io.skerry.client.internal.session.Sessions;
+import io.skerry.client.internal.transport.Channels;
 import io.skerry.proto.rpc.HoldFilesRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ class ArchitectureTest {
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("io.skerry.cli.(*)..").should().beFreeOfCycles().check(CLASSES);
+    slices().matching("io.skerry.(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
   @Test
@@ -26,9 +26,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "io.skerry.client.data..",
-            "io.skerry.client.metadata..",
-            "io.skerry.client.transport..",
+            "io.skerry.client.internal..",
             "io.skerry.client.nio..",
             "io.skerry.proto.rpc..",
             "io.grpc..",

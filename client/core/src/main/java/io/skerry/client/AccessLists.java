@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.admin.UserAccount;
 import java.util.List;
 import java.util.Optional;
 

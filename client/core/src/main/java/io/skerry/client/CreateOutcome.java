@@ -1,5 +1,7 @@
 package io.skerry.client;
 
+import io.skerry.client.error.SkerryException;
+
 /// What has become of one file of {@link FileSystem#createAll}.
 public sealed interface CreateOutcome {
   /// It is durable and visible, with all its content.

@@ -1,63 +1,37 @@
 package io.skerry.client;
 
-import io.skerry.client.data.ContentWriter;
+import io.skerry.client.error.SkerryException;
 import java.io.OutputStream;
-import java.util.Objects;
 
 /// The content of one file being written. Nothing of it is visible before {@link #sync} or {@link
 /// #close} returns; then it is durable as well. An error sticks: every later call fails with it.
-public final class FileWriter extends OutputStream {
-  private final ContentWriter content;
-  private final byte[] one = new byte[1];
-
-  FileWriter(ContentWriter content) {
-    this.content = content;
-  }
+public abstract class FileWriter extends OutputStream {
+  @Override
+  public abstract void write(int b) throws SkerryException;
 
   @Override
-  public synchronized void write(int b) throws SkerryException {
-    one[0] = (byte) b;
-    content.write(one, 0, 1);
-  }
+  public abstract void write(byte[] bytes) throws SkerryException;
 
   @Override
-  public void write(byte[] bytes) throws SkerryException {
-    write(bytes, 0, bytes.length);
-  }
-
-  @Override
-  public void write(byte[] bytes, int offset, int length) throws SkerryException {
-    Objects.checkFromIndexSize(offset, length, bytes.length);
-    content.write(bytes, offset, length);
-  }
+  public abstract void write(byte[] bytes, int offset, int length) throws SkerryException;
 
   /// Makes everything written so far durable and visible, like fsync.
-  public void sync() throws SkerryException {
-    content.sync();
-  }
+  public abstract void sync() throws SkerryException;
 
   /// Commits the rest: when this returns, every reader that opens the file sees it. Closing again
   /// does nothing.
   @Override
-  public void close() throws SkerryException {
-    content.close();
-  }
+  public abstract void close() throws SkerryException;
 
   /// Ends without a commit. What was there before the last {@link #sync} or the opening stays; a
   /// file that was only just created goes away again. Does nothing after {@link #close}.
-  public void abort() {
-    content.abort();
-  }
+  public abstract void abort();
 
   /// The file as of its creation or the last commit.
   ///
   /// @throws IllegalStateException if it appears with its first commit, and before that
-  public FileStatus status() {
-    return content.status();
-  }
+  public abstract FileStatus status();
 
   /// Bytes written so far.
-  public long position() {
-    return content.position();
-  }
+  public abstract long position();
 }

@@ -1,5 +1,6 @@
 package io.skerry.client;
 
+import io.skerry.client.error.SkerryException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

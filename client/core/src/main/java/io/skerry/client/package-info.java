@@ -1,7 +1,6 @@
-/// The public API of the Java client: connect to a cluster with {@link io.skerry.client.Skerry},
-/// work with files through {@link io.skerry.client.FileSystem}, administer through {@link
-/// io.skerry.client.ClusterAdmin}. Calls block, are safe from any thread and end within the
-/// configured deadline. Everything in the packages below this one is internal and may change.
+/// The file API. Connect with [Skerry#connect], then use [FileSystem]. Calls block, are thread-safe
+/// unless documented otherwise, and end within the configured timeout. All subpackages are public
+/// API except `internal`, which may change in any release.
 @NullMarked
 package io.skerry.client;
 

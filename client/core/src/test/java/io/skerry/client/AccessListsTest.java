@@ -3,6 +3,7 @@ package io.skerry.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.List;

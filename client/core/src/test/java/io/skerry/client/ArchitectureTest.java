@@ -1,25 +1,34 @@
 package io.skerry.client;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.members;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
-import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// What may know what inside the client.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
+  private static final DescribedPredicate<JavaClass> INTERNAL =
+      resideInAnyPackage(
+          "io.skerry.client.internal..",
+          "io.skerry.proto.rpc..",
+          "io.grpc..",
+          "io.netty..",
+          "com.google..");
+
   /// Not static: it is large, and later tests need the heap.
   private final JavaClasses imported =
       new ClassFileImporter()
@@ -32,80 +41,64 @@ final class ArchitectureTest {
   }
 
   @Test
-  void generatedCodeStaysOutOfThePublicPackage() {
+  void publicSignaturesHaveNoInternalTypes() {
+    members()
+        .that(describe("are public API", ArchitectureTest::isPublicApi))
+        .should(
+            ArchCondition.from(
+                describe(
+                    "expose no internal type",
+                    (JavaMember member) ->
+                        member.getAllInvolvedRawTypes().stream().noneMatch(INTERNAL))))
+        .check(imported);
     noClasses()
         .that()
-        .resideInAPackage("io.skerry.client")
+        .resideOutsideOfPackage("..internal..")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.skerry.proto.rpc..", "io.grpc..", "io.netty..", "com.google..")
+        .beAssignableTo(INTERNAL)
+        .check(imported);
+  }
+
+  private static boolean isPublicApi(JavaMember member) {
+    return !INTERNAL.test(member.getOwner())
+        && member.getOwner().getModifiers().contains(JavaModifier.PUBLIC)
+        && (member.getModifiers().contains(JavaModifier.PUBLIC)
+            || member.getModifiers().contains(JavaModifier.PROTECTED));
+  }
+
+  /// The exceptions have static methods that need the transport or the path parser.
+  @Test
+  void publicPackagesDoNotUseInternals() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("..internal..", "..client.auth", "..client.spi")
+        .should()
+        .dependOnClassesThat(INTERNAL)
         .check(imported);
   }
 
   @Test
-  void publicMethodsSpeakOfPublicTypesOnly() {
-    methods()
-        .that()
-        .arePublic()
-        .and()
-        .areDeclaredInClassesThat()
-        .arePublic()
-        .and()
-        .areDeclaredInClassesThat()
-        .resideInAPackage("io.skerry.client")
-        .should(speakOfPublicTypes())
-        .check(imported);
-  }
-
-  private static ArchCondition<JavaMethod> speakOfPublicTypes() {
-    return new ArchCondition<>("speak of public types only") {
-      @Override
-      public void check(JavaMethod method, ConditionEvents events) {
-        Stream.concat(Stream.of(method.getRawReturnType()), method.getRawParameterTypes().stream())
-            .map(JavaClass::getPackageName)
-            .filter(name -> name.startsWith("io.skerry.client."))
-            .forEach(
-                name ->
-                    events.add(
-                        SimpleConditionEvent.violated(method, method.getFullName() + ": " + name)));
-      }
-    };
-  }
-
-  @Test
-  void layersLieInOneOrder() {
+  void metadataLayersDoNotUseTheDataPath() {
     noClasses()
         .that()
-        .resideInAPackage("..transport..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("..client.metadata..", "..client.data..")
-        .check(imported);
-    noClasses()
-        .that()
-        .resideInAPackage("..client.metadata..")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("..client.data..")
-        .check(imported);
-  }
-
-  @Test
-  void doorsUseThePublicLibraryOnly() {
-    noClasses()
-        .that()
-        .resideInAnyPackage("..client.nio..", "..client.config..")
+        .resideInAnyPackage(
+            "..transport", "..rpc", "..session", "..cache", "..namespace", "..lock", "..admin")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "..client.data..",
-            "..client.metadata..",
-            "..client.transport..",
-            "io.skerry.proto.rpc..",
-            "io.grpc..",
-            "io.netty..",
-            "com.google..")
+            "..internal.blockcache",
+            "..internal.buffer",
+            "..internal.content",
+            "..internal.crypto",
+            "..internal.layout",
+            "..internal.read",
+            "..internal.storage",
+            "..internal.write")
         .check(imported);
+  }
+
+  @Test
+  void nothingDependsOnTheNioProvider() {
     noClasses()
         .that()
         .resideOutsideOfPackage("..client.nio..")
@@ -116,8 +109,8 @@ final class ArchitectureTest {
   }
 
   @Test
-  void internalPackagesHaveNoCycles() {
-    slices().matching("io.skerry.client.(*)..").should().beFreeOfCycles().check(imported);
+  void packagesHaveNoCycles() {
+    slices().matching("io.skerry.(**)").should().beFreeOfCycles().check(imported);
   }
 
   @Test

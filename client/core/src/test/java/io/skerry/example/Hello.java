@@ -1,8 +1,8 @@
 package io.skerry.example;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,8 @@ package io.skerry.fuse;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.fuse.content.WriteBack;
 import io.skerry.fuse.door.Callers;
 import io.skerry.fuse.door.KernelKeeper;
@@ -80,7 +81,8 @@ public final class Mount implements AutoCloseable {
     MountedFiles files = new MountedFiles(skerry, callers, root, options.lookahead(), log);
     FuseDevice device = point.mount(options.source(), options.flags());
     FuseServer server = new FuseServer(device, options.staleness(), files, log);
-    skerry.keeper(new KernelKeeper(files.nodes(), files.lent(), server.memory()));
+    KeptFiles.of(skerry.files())
+        .keeper(new KernelKeeper(files.nodes(), files.lent(), server.memory()));
     try {
       server.start(options.threads());
     } catch (IOException e) {

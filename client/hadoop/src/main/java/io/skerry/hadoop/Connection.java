@@ -1,11 +1,11 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.FileSystem;
-import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.TokenLogin;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.PeerIdentity;
 import java.lang.ref.Cleaner;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.NewAccessToken;
-import io.skerry.client.TokenLogin;
+import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.auth.TokenLogin;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.FileSystem;
+import io.skerry.client.spi.InodePath;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class HandleOpener {
     Optional<FSDataInputStream> found = tryOpen(path, meant);
     if (found.isEmpty() && meant.number().isPresent()) {
       long number = meant.number().getAsLong();
-      found = tryOpen(Failures.finding(() -> FileSystem.byNumber(path, number)), meant);
+      found = tryOpen(Failures.finding(() -> InodePath.of(path, number)), meant);
     }
     return found.orElseThrow(
         () -> new InvalidPathHandleException(meant + " is gone, or another version by now"));

@@ -1,8 +1,8 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.SkerryException;
 import io.skerry.client.TreeEntry;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ContentCache;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.ContentCache;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.Surroundings;
 import io.skerry.client.config.TokenAccess;

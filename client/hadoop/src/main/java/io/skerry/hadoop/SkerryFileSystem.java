@@ -2,7 +2,7 @@ package io.skerry.hadoop;
 
 import io.skerry.client.AccessLists;
 import io.skerry.client.Links;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.UserAccount;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;

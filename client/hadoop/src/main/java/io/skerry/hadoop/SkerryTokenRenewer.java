@@ -1,9 +1,9 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.TokenLogin;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.ClusterDescription;
-import io.skerry.client.DirectoryQuotaStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.FileReader;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -22,9 +22,7 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "..client.data..",
-            "..client.metadata..",
-            "..client.transport..",
+            "io.skerry.client.internal..",
             "..client.nio..",
             "io.skerry.proto.rpc..",
             "io.grpc..",

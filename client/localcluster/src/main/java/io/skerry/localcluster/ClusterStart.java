@@ -1,8 +1,8 @@
 package io.skerry.localcluster;
 
-import io.skerry.client.ClusterAdmin;
-import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.skerry.localcluster;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalFile;

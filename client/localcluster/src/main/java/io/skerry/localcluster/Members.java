@@ -1,12 +1,12 @@
 package io.skerry.localcluster;
 
-import io.skerry.client.ClusterDescription;
-import io.skerry.client.JoinClient;
-import io.skerry.client.JoinedIdentity;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.auth.JoinClient;
+import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;

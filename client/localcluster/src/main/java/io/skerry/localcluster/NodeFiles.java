@@ -1,6 +1,6 @@
 package io.skerry.localcluster;
 
-import io.skerry.client.JoinedIdentity;
+import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;

@@ -1,7 +1,7 @@
 package io.skerry.localcluster;
 
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.LocalFile;
 import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.transport.net.HostPort;

@@ -1,8 +1,8 @@
 package io.skerry.worker;
 
-import io.skerry.client.SkerryException;
-import io.skerry.client.WorkerTasks;
-import io.skerry.client.WorkerTasks.Step;
+import io.skerry.client.error.SkerryException;
+import io.skerry.worker.task.WorkerTasks;
+import io.skerry.worker.task.WorkerTasks.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,8 +7,8 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.runtime.StatusPort;
@@ -17,6 +17,7 @@ import io.skerry.transport.security.MutualTls;
 import io.skerry.worker.heartbeat.MembershipLoop;
 import io.skerry.worker.heartbeat.ServersLog;
 import io.skerry.worker.heartbeat.WorkerProfile;
+import io.skerry.worker.task.WorkerTasks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -91,7 +92,7 @@ public final class WorkerServer implements AutoCloseable {
     Skerry skerry =
         Skerry.connect(
             ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site()));
-    return new Work(skerry, new TaskLoop(skerry.tasks(), membership::groups));
+    return new Work(skerry, new TaskLoop(new WorkerTasks(skerry), membership::groups));
   }
 
   private static PrometheusMeterRegistry metrics(MembershipLoop membership, TaskLoop tasks) {

@@ -1,6 +1,7 @@
 package io.skerry.worker;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,14 +27,18 @@ final class ArchitectureTest {
   }
 
   @Test
-  void internalsOfTheClientAreNotUsed() {
+  void packagesHaveNoCycles() {
+    slices().matching("io.skerry.(**)").should().beFreeOfCycles().check(CLASSES);
+  }
+
+  @Test
+  void onlyTasksUseClientInternals() {
     noClasses()
+        .that()
+        .resideOutsideOfPackage("io.skerry.worker.task")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(
-            "io.skerry.client.data..",
-            "io.skerry.client.metadata..",
-            "io.skerry.client.transport..")
+        .resideInAnyPackage("io.skerry.client.internal..")
         .check(CLASSES);
   }
 }

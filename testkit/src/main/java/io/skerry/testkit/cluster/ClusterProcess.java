@@ -1,7 +1,7 @@
 package io.skerry.testkit.cluster;
 
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

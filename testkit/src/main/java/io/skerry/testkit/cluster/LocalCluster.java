@@ -3,14 +3,14 @@ package io.skerry.testkit.cluster;
 import static io.skerry.testkit.cluster.ClusterNode.unchecked;
 import static org.awaitility.Awaitility.await;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalNode;
 import io.skerry.localcluster.Members;

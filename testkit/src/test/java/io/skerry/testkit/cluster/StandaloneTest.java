@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
-import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalFile;
 import io.skerry.localcluster.LocalClusterException;
 import io.skerry.localcluster.LocalLayout;

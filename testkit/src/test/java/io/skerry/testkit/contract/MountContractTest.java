@@ -1,7 +1,7 @@
 package io.skerry.testkit.contract;
 
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.FileReader;
-import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.HealthReport;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.promise.Contents;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.skerry.client.transport.Channels;
+import io.skerry.client.internal.transport.Channels;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.ListServersRequest;
 import io.skerry.testkit.cluster.Commands;

@@ -3,8 +3,8 @@ package io.skerry.testkit.fault;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;

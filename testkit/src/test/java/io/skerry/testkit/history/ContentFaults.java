@@ -3,9 +3,9 @@ package io.skerry.testkit.history;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.skerry.client.ClusterAdmin;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CutNetwork;
 import io.skerry.testkit.fault.PluggedDisk;

@@ -3,7 +3,7 @@ package io.skerry.testkit.history;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.history.NameRun.Mix;

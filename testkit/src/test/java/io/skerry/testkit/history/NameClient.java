@@ -2,7 +2,7 @@ package io.skerry.testkit.history;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.Set;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,15 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.KeptFiles;
-import io.skerry.client.LeaderHints;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.LeaderHints;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -245,7 +245,7 @@ class MountFarTest {
                   .withServers(List.of(line.address()))
                   .withLeaderHints(LeaderHints.inMemory());
           try (Skerry bob = Skerry.connect(far.withMetadataCacheBytes(8 << 20))) {
-            KeptFiles kept = bob.files().kept();
+            KeptFiles kept = KeptFiles.of(bob.files());
             eventually(() -> bob.files().exists("/far") && kept.far("/far"));
             for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
               assertEquals(0, bob.files().stat("/far/" + path).size());

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.IdRange;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.IdRange;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Prerequisites;
 import io.skerry.testkit.cluster.Requires;

@@ -3,7 +3,7 @@ package io.skerry.testkit.promise;
 import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.CheckFinding;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.skerry.client.ClientConfig;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.FileRef;

@@ -1,7 +1,7 @@
 package io.skerry.testkit.promise;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

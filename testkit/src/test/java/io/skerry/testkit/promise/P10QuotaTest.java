@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.DirectoryQuotaStatus;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.admin.DirectoryQuotaStatus;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;

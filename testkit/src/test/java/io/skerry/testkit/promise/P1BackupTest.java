@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.CheckFinding;
 import io.skerry.client.FileStatus;
-import io.skerry.client.HealthReport;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterDescription.MetadataGroup;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
 import io.skerry.client.SmallFile;
+import io.skerry.client.admin.ClusterDescription.MetadataGroup;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.time.Duration;

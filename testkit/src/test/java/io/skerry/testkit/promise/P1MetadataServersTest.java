@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;

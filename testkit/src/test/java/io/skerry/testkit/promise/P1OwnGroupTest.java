@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;

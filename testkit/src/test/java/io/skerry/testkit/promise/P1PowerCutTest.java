@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.CheckFinding;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;

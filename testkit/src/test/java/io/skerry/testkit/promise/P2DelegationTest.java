@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileReader;
-import io.skerry.client.LeaderHints;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.LeaderHints;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ExclusiveCluster;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptFiles;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
@@ -59,7 +59,7 @@ class P2KeptFilesTest {
   }
 
   private boolean known(String name) throws SkerryException {
-    return bob.files().kept().stat(at(name)).isPresent();
+    return KeptFiles.of(bob.files()).stat(at(name)).isPresent();
   }
 
   private boolean listedAndKnown(String name) throws SkerryException {
@@ -71,7 +71,7 @@ class P2KeptFilesTest {
     AtomicReference<KeptFiles.OpenedAhead> opened = new AtomicReference<>();
     eventually(
         () -> {
-          KeptFiles.OpenedAhead ahead = bob.files().kept().openAhead(at(name)).orElseThrow();
+          KeptFiles.OpenedAhead ahead = KeptFiles.of(bob.files()).openAhead(at(name)).orElseThrow();
           ahead.reader().close();
           opened.set(ahead);
           return listedAndKnown(name) && ahead.current().getAsBoolean();
@@ -85,7 +85,7 @@ class P2KeptFilesTest {
   void entriesAreFetchedAheadFromAnyName() throws Exception {
     eventually(
         () -> {
-          bob.files().kept().listAhead(directory, "b", 2);
+          KeptFiles.of(bob.files()).listAhead(directory, "b", 2);
           return known("c") && known("d");
         });
     assertFalse(known("b") || known("e"));

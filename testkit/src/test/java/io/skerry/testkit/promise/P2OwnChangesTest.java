@@ -10,7 +10,8 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.Links;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -50,7 +51,7 @@ class P2OwnChangesTest {
 
   private static boolean found(Skerry client, String path) throws SkerryException {
     try {
-      return client.files().find(path).status().links() > 0;
+      return KeptFiles.of(client.files()).find(path).status().links() > 0;
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -112,7 +113,10 @@ class P2OwnChangesTest {
               create(one, path);
               await()
                   .atMost(PATIENCE)
-                  .until(() -> one.files().find(path).untilNanos() - System.nanoTime() > 0);
+                  .until(
+                      () ->
+                          KeptFiles.of(one.files()).find(path).untilNanos() - System.nanoTime()
+                              > 0);
               long recalls = one.metadataCache().recalls();
               one.files().delete(path);
               assertFalse(found(one, path));

@@ -9,16 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.IdRange;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -116,7 +117,7 @@ class P5ActingTest {
   private static List<Callable<?>> looks(FileSystem files, String directory) {
     return List.of(
         () -> files.list(directory),
-        () -> files.find(directory + "/f"),
+        () -> KeptFiles.of(files).find(directory + "/f"),
         () -> files.exists(directory + "/missing"),
         () -> files.attributes().list(directory + "/f"),
         () -> files.attributes().acl(directory + "/f"),
@@ -149,9 +150,9 @@ class P5ActingTest {
       PosixUser withoutGroup = new PosixUser(STRANGER, STRANGER, List.of());
       for (FileSystem other : List.of(own, own.actingFor(aliceHere), own.actingFor(withoutGroup))) {
         awaitKept(client, stranger, directory);
-        assertEquals(Optional.empty(), other.kept().stat(directory + "/f"));
+        assertEquals(Optional.empty(), KeptFiles.of(other).stat(directory + "/f"));
         looks(other, directory).forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
-        refused(ErrorCode.PERMISSION_DENIED, () -> other.kept().openAhead(directory + "/f"));
+        refused(ErrorCode.PERMISSION_DENIED, () -> KeptFiles.of(other).openAhead(directory + "/f"));
       }
       root.setMode(directory, 0700);
       looks(own.actingFor(stranger), directory)
@@ -170,7 +171,9 @@ class P5ActingTest {
       FileSystem his = client.files().actingFor(stranger);
       await()
           .atMost(Duration.ofSeconds(12)) // an answer lives for 20
-          .untilAsserted(() -> refused(ErrorCode.NOT_PERMITTED, () -> his.find(directory + "/f")));
+          .untilAsserted(
+              () ->
+                  refused(ErrorCode.NOT_PERMITTED, () -> KeptFiles.of(his).find(directory + "/f")));
     }
   }
 

@@ -6,17 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ClusterAdmin;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.TokenLogin;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -107,7 +108,10 @@ class P5NamespaceRolesTest {
         Skerry.connect(cluster.config("bob", "a").withMetadataCacheBytes(1 << 20))) {
       await()
           .atMost(REVOCATION_BOUND)
-          .until(() -> keeping.files().statKept(file).untilNanos() - System.nanoTime() > 0);
+          .until(
+              () ->
+                  KeptFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                      > 0);
 
       alice.cluster().grantRole("roles-none", "everybody", NamespaceRole.NONE);
 
@@ -152,7 +156,10 @@ class P5NamespaceRolesTest {
       await()
           .atMost(REVOCATION_BOUND)
           .ignoreException(SkerryException.class)
-          .until(() -> keeping.files().statKept(file).untilNanos() - System.nanoTime() > 0);
+          .until(
+              () ->
+                  KeptFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                      > 0);
       assertArrayEquals(CONTENT, Contents.read(forHim, file));
 
       cli.succeed("user", "groups", "hand", "none");

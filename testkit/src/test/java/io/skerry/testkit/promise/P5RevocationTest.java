@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.client.ClientConfig;
 import io.skerry.client.FileReader;
-import io.skerry.client.JoinClient;
-import io.skerry.client.JoinedIdentity;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.auth.JoinClient;
+import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterDescription;
-import io.skerry.client.JoinClient;
-import io.skerry.client.JoinedIdentity;
-import io.skerry.client.NodeRevocation;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NodeRevocation;
+import io.skerry.client.auth.JoinClient;
+import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -10,7 +10,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterAdmin;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
-import io.skerry.client.NamespaceSpec;
-import io.skerry.client.NamespaceStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;

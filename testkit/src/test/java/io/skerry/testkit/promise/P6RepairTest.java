@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
-import io.skerry.client.NamespaceSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CliRun;

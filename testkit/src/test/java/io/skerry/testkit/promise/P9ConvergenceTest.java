@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
-import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.HealthReport;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;

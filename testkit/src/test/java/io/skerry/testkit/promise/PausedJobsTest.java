@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.HealthReport;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.HealthReport;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.fault.CliRun;

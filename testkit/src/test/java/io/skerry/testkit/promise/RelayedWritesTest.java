@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.TransferStatistics.NodeTransfer;
+import io.skerry.client.stats.TransferStatistics.NodeTransfer;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.nio.file.Path;

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ContentCache;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
-import io.skerry.client.TransferStatistics.NodeTransfer;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.ContentCache;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.stats.TransferStatistics.NodeTransfer;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;

@@ -1,11 +1,11 @@
 package io.skerry.testkit.semantics;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Links;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.testkit.cluster.LocalCluster;

@@ -9,7 +9,7 @@ import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;

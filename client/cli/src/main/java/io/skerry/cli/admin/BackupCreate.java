@@ -5,7 +5,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.BackupStatus;
+import io.skerry.client.admin.BackupStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

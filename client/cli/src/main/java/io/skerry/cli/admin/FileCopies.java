@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.ContentLocation;
+import io.skerry.client.admin.ClusterDescription;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.UserGroup;
+import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -3,7 +3,7 @@ package io.skerry.cli.admin;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.NamespaceStatus;
+import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -3,7 +3,7 @@ package io.skerry.cli.admin;
 import io.skerry.cli.config.SitesText;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.client.NamespaceStatus;
+import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.NamespaceUpdate;

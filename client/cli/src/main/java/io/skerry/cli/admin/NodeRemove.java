@@ -2,7 +2,7 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.ClusterAdmin;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;

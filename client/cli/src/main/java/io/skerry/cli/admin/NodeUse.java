@@ -1,6 +1,6 @@
 package io.skerry.cli.admin;
 
-import io.skerry.client.ClusterDescription;
+import io.skerry.client.admin.ClusterDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -3,7 +3,7 @@ package io.skerry.cli.admin;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.NewAccessToken;
+import io.skerry.client.admin.NewAccessToken;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.io.IOException;

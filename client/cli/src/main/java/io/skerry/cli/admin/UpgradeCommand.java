@@ -4,7 +4,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.UpgradeStatus;
+import io.skerry.client.admin.UpgradeStatus;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

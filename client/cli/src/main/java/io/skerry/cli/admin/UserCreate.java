@@ -2,7 +2,7 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,10 +2,10 @@ package io.skerry.cli.config;
 
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ContentCache;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.ContentCache;
 import io.skerry.client.config.LocalFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;

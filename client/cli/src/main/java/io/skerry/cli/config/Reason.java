@@ -2,8 +2,8 @@ package io.skerry.cli.config;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
-import io.skerry.client.SkerryException;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.LocalClusterException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,7 +7,7 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.Deadline;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.ServerProcess;

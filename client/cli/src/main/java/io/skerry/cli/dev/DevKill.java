@@ -2,8 +2,8 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.ClusterAdmin;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.localcluster.Deadline;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalClusterException;

@@ -3,7 +3,7 @@ package io.skerry.cli.dev;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.ClusterDescription;
+import io.skerry.client.admin.ClusterDescription;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalLayout.Description;

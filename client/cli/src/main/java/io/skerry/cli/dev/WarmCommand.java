@@ -5,7 +5,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.ClusterDescription;
+import io.skerry.client.admin.ClusterDescription;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;

@@ -3,7 +3,7 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;

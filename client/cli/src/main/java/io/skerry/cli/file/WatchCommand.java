@@ -10,7 +10,7 @@ import io.skerry.cli.shell.Shell;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;

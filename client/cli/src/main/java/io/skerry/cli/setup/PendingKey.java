@@ -1,9 +1,9 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.Shell;
-import io.skerry.client.JoinKey;
-import io.skerry.client.SkerryException;
+import io.skerry.client.auth.JoinKey;
 import io.skerry.client.config.ClientFile;
+import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.PinnedPath;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Instant;
 import java.util.Optional;

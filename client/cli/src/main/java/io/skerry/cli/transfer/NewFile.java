@@ -3,7 +3,7 @@ package io.skerry.cli.transfer;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,8 +3,9 @@ package io.skerry.cli.transfer;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.PinnedPath;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import java.util.OptionalLong;
 
@@ -47,7 +48,7 @@ record Source(FileStatus status, OptionalLong directory) {
 
   /// @param gone is what the caller is told: it has the path that he knows
   private FileReader successor(FileSystem files, SkerryException gone) throws SkerryException {
-    String path = FileSystem.byNumber(status.path(), directory.orElseThrow()) + '/' + status.name();
+    String path = InodePath.of(status.path(), directory.orElseThrow()) + '/' + status.name();
     for (int attempt = 0; attempt < REPLACEMENTS_MAX; attempt++) {
       try {
         FileStatus now = files.stat(path);

@@ -3,7 +3,7 @@ package io.skerry.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.HealthReport;
+import io.skerry.client.admin.HealthReport;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

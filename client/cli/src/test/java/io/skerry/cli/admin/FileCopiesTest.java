@@ -3,8 +3,8 @@ package io.skerry.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.ClusterDescription;
 import io.skerry.client.ContentLocation;
+import io.skerry.client.admin.ClusterDescription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

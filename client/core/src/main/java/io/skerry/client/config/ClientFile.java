@@ -1,7 +1,5 @@
 package io.skerry.client.config;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ContentCache;
 import io.skerry.proto.types.Units;
 import java.nio.file.Files;
 import java.nio.file.Path;

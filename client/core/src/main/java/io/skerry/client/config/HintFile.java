@@ -1,6 +1,5 @@
 package io.skerry.client.config;
 
-import io.skerry.client.LeaderHints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

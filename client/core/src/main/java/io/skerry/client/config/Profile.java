@@ -1,9 +1,6 @@
 package io.skerry.client.config;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.ContentCache;
-import io.skerry.client.IdentityFiles;
-import io.skerry.client.LeaderHints;
+import io.skerry.client.auth.IdentityFiles;
 import io.skerry.transport.security.MutualTls;
 import java.nio.file.Path;
 import java.time.Duration;

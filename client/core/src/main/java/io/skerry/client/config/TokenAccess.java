@@ -1,8 +1,7 @@
 package io.skerry.client.config;
 
-import io.skerry.client.ClientConfig;
-import io.skerry.client.SkerryException;
-import io.skerry.client.TokenLogin;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
-/// Which cluster is meant and as whom: the user's configuration file, the local cluster near the
-/// current directory, identities. Public like `io.skerry.client`, because every door finds clusters
-/// in the same way. Start reading at {@link io.skerry.client.config.Profiles}.
+/// Client settings ([ClientConfig]) and the configuration files from which all front ends select a
+/// cluster and an identity ([Profiles]).
 @NullMarked
 package io.skerry.client.config;
 

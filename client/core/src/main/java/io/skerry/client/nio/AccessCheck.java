@@ -4,7 +4,7 @@ import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Links;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;

@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.UserAccount;
-import io.skerry.client.UserGroup;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipal;

@@ -1,6 +1,6 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.ClientConfig;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.Surroundings;
 import io.skerry.client.config.TokenAccess;

@@ -1,6 +1,6 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;

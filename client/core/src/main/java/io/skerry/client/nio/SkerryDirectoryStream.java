@@ -3,7 +3,8 @@ package io.skerry.client.nio;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Links;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,7 +62,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, located);
     }
     boolean top = there.path().equals("/");
-    String start = top ? "" : io.skerry.client.FileSystem.byNumber(located, there.inode());
+    String start = top ? "" : InodePath.of(located, there.inode());
     SkerryDirectoryStream stream =
         new SkerryDirectoryStream(shown, start, files.list(top ? "/" : start), filter);
     shown.getFileSystem().opened(stream);

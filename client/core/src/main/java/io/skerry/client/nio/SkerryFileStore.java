@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.error.SkerryException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.attribute.AclFileAttributeView;

@@ -1,8 +1,8 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,8 +2,8 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Links;
-import io.skerry.client.SkerryException;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.skerry.client.nio;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Links;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.Closeable;
 import java.io.IOException;

@@ -4,7 +4,8 @@ import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Links;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.nio.file.StandardWatchEventKinds;
@@ -160,7 +161,7 @@ final class WatchReader {
       key.invalidate();
     } else if (key.directory().toAbsolutePath().toString().startsWith(event.path() + "/")) {
       try {
-        service.fileSystem().files().stat(FileSystem.byNumber(watched, key.inode()));
+        service.fileSystem().files().stat(InodePath.of(watched, key.inode()));
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.NOT_FOUND) {
           key.invalidate();

@@ -2,7 +2,6 @@ package io.skerry.client.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.client.LeaderHints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.FileStatus;
-import io.skerry.client.UserAccount;
+import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.FileType;
 import java.nio.file.attribute.AclEntryFlag;
 import java.nio.file.attribute.AclEntryPermission;

@@ -1,7 +1,7 @@
 package io.skerry.client.played;
 
-import io.skerry.client.ClientConfig;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;

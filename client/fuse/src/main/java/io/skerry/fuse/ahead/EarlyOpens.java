@@ -2,9 +2,10 @@ package io.skerry.fuse.ahead;
 
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptFiles.OpenedAhead;
-import io.skerry.client.KeptStatus;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.KeptFiles.OpenedAhead;
+import io.skerry.client.spi.KeptStatus;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,9 +86,9 @@ public final class EarlyOpens {
   /// behind if anybody has opened it.
   private static Optional<OpenedAhead> open(FileAt file) {
     try {
-      KeptStatus found = file.as().find(file.path());
+      KeptStatus found = KeptFiles.of(file.as()).find(file.path());
       return found.untilNanos() - System.nanoTime() > 0 && found.status().size() > 0
-          ? file.as().kept().openAhead(file.path())
+          ? KeptFiles.of(file.as()).openAhead(file.path())
           : Optional.empty();
     } catch (SkerryException | IllegalStateException e) {
       return Optional.empty(); // or the mount is ending

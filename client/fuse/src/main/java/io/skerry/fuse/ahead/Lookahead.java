@@ -2,7 +2,9 @@ package io.skerry.fuse.ahead;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
@@ -36,7 +38,7 @@ public final class Lookahead {
 
   /// A program reads a directory from its beginning.
   public void listing(FileSystem as, Node directory) throws SkerryException, FuseFailure {
-    if (wanted && as.kept().far(nodes.path(directory))) {
+    if (wanted && KeptFiles.of(as).far(nodes.path(directory))) {
       forecast.listing(new Directory(as, directory.inode()));
     }
   }
@@ -60,7 +62,7 @@ public final class Lookahead {
     for (Run.Entry next : forecast.opens(above, node.inode(), node.type(), System.nanoTime())) {
       String path = nodes.path(parent.get(), next.name());
       if (directory) {
-        list(new Directory(as, next.inode()), FileSystem.byNumber(path, next.inode()));
+        list(new Directory(as, next.inode()), InodePath.of(path, next.inode()));
       } else {
         early.begin(
             as, path, nodes.ofInode(next.inode()).map(it -> it.pages().version()).orElse(0L));

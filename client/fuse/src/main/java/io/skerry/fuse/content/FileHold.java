@@ -5,7 +5,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;

@@ -2,7 +2,7 @@ package io.skerry.fuse.content;
 
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;

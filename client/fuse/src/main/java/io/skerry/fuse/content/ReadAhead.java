@@ -4,7 +4,7 @@ import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 
 import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;

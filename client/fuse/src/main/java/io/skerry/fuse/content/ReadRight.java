@@ -1,7 +1,7 @@
 package io.skerry.fuse.content;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.TimeUnit;
 

@@ -2,7 +2,7 @@ package io.skerry.fuse.content;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.skerry.fuse.content;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package io.skerry.fuse.door;
 
-import io.skerry.client.ClusterAdmin;
-import io.skerry.client.SkerryException;
-import io.skerry.client.UserAccount;
-import io.skerry.client.UserGroup;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
+import io.skerry.client.error.SkerryException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.skerry.fuse.door;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;

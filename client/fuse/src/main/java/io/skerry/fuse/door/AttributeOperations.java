@@ -2,10 +2,10 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.GivenAttributes;
-import io.skerry.client.KeptStatus;
 import io.skerry.client.Links;
-import io.skerry.client.SkerryException;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptStatus;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;

@@ -5,7 +5,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LockSpec;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;

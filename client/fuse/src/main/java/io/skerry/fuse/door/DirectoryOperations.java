@@ -1,7 +1,7 @@
 package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;

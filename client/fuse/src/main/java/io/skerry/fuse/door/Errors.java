@@ -1,6 +1,6 @@
 package io.skerry.fuse.door;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.proto.types.ErrorCode;

@@ -1,6 +1,6 @@
 package io.skerry.fuse.door;
 
-import io.skerry.client.AnswerKeeper;
+import io.skerry.client.spi.AnswerKeeper;
 import io.skerry.fuse.protocol.KernelMemory;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;

@@ -1,8 +1,8 @@
 package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.KeptFiles;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class LentEntries {
       return false;
     }
     Optional<KeptFiles.Remembered> now =
-        surface.files().kept().stat(surface.nodes().path(directory, entry.name()));
+        KeptFiles.of(surface.files()).stat(surface.nodes().path(directory, entry.name()));
     items.add(new Item(entry, listing.position() + 1, now));
     return true;
   }

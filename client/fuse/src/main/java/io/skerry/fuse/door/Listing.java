@@ -2,8 +2,8 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
-import io.skerry.client.KeptFiles;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Reply.DirectoryEntry;
 import io.skerry.fuse.tree.Node;
@@ -127,7 +127,7 @@ final class Listing {
     if (next == null || namesOnly || position < refilledUntil) {
       return;
     }
-    KeptFiles kept = surface.files().kept();
+    KeptFiles kept = KeptFiles.of(surface.files());
     if (kept.stat(surface.nodes().path(node, next.name())).isEmpty()) {
       refilledUntil = Long.MAX_VALUE; // a failure may have taken long, and is not repeated
       kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);

@@ -3,7 +3,7 @@ package io.skerry.fuse.door;
 import io.skerry.client.FileLocks;
 import io.skerry.client.LockHolder;
 import io.skerry.client.LockSpec;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;

@@ -2,10 +2,10 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptFiles;
-import io.skerry.client.KeptStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.KeptStatus;
 import io.skerry.fuse.ahead.EarlyOpens;
 import io.skerry.fuse.ahead.Lookahead;
 import io.skerry.fuse.content.OpenedFiles;
@@ -144,7 +144,7 @@ public final class MountedFiles implements RequestHandler {
         && !reply.mayBeStale()
         && node.walked(WALKS_BEFORE_LOAN)) {
       Optional<KeptFiles.Place> found =
-          own.surface().files().kept().place(nodes.path(parent, name));
+          KeptFiles.of(own.surface().files()).place(nodes.path(parent, name));
       if (found.isPresent() && found.get().inode() == node.inode()) {
         KeptFiles.Place place = found.get();
         lent.lend(thread, new LentNames.Name(parent.id(), name, node, place.marks()))

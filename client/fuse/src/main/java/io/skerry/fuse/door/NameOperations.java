@@ -3,8 +3,9 @@ package io.skerry.fuse.door;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
-import io.skerry.client.KeptStatus;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.KeptStatus;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;
@@ -39,7 +40,7 @@ final class NameOperations {
     }
     String path = surface.nodes().path(parent, lookup.name());
     try {
-      return surface.entry(parent, lookup.name(), surface.files().find(path), reply);
+      return surface.entry(parent, lookup.name(), KeptFiles.of(surface.files()).find(path), reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         surface.nodes().removed(parent, lookup.name());

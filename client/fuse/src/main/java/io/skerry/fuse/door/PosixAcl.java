@@ -2,7 +2,7 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import java.nio.ByteBuffer;

@@ -1,8 +1,9 @@
 package io.skerry.fuse.door;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptStatus;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.KeptStatus;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.protocol.FuseFailure;
@@ -64,7 +65,7 @@ final class SecondTries {
       throws SkerryException {
     for (int look = 0; look < LOOKS_MAX && expected.containsKey(thread); look++) {
       String path = nodes.path(parent, name);
-      KeptStatus found = as.find(path);
+      KeptStatus found = KeptFiles.of(as).find(path);
       if (found.status().type() != FileType.REGULAR) {
         break;
       }

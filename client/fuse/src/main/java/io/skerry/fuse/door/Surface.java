@@ -2,10 +2,10 @@ package io.skerry.fuse.door;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptFiles;
-import io.skerry.client.KeptStatus;
-import io.skerry.client.PinnedPath;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.KeptStatus;
+import io.skerry.client.spi.PinnedPath;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
@@ -83,7 +83,9 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
     Optional<String> path = nodes.byName(node);
     return path.isEmpty()
         ? Optional.empty()
-        : files.kept().stat(path.get()).filter(it -> it.kept().status().inode() == node.inode());
+        : KeptFiles.of(files)
+            .stat(path.get())
+            .filter(it -> it.kept().status().inode() == node.inode());
   }
 
   private KeptStatus asked(Node node, Optional<OpenedFile> file)
@@ -97,7 +99,7 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
         FileAccess open = way.get();
         KeptStatus found =
             his.isPresent()
-                ? files.statKept(open.path())
+                ? KeptFiles.of(files).statKept(open.path())
                 : new KeptStatus(open.files().stat(open.path()), System.nanoTime());
         file.get().noticed(found.status());
         return found;
@@ -112,7 +114,7 @@ record Surface(FileSystem files, boolean own, NodeTable nodes, OpenedFiles opene
         // The service has not heard of us for long: the name counts.
       }
     }
-    KeptStatus found = files.statKept(nodes.path(node));
+    KeptStatus found = KeptFiles.of(files).statKept(nodes.path(node));
     if (found.status().inode() != node.inode()) {
       throw new FuseFailure(Errno.ESTALE);
     }

@@ -1,7 +1,7 @@
 package io.skerry.fuse.tree;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptStatus;
+import io.skerry.client.spi.KeptStatus;
 
 /// What was answered last for a name of a node, and to whom. Right as long as its time lasts and
 /// nothing was taken back since.

@@ -2,8 +2,9 @@ package io.skerry.fuse.tree;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.KeptStatus;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
+import io.skerry.client.spi.KeptStatus;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node.Link;
@@ -75,7 +76,7 @@ public final class NodeTable {
   private String byNumber(Node directory) {
     try {
       if (directory.byNumber.isEmpty()) {
-        directory.byNumber = Optional.of(FileSystem.byNumber(rootPath, directory.inode()));
+        directory.byNumber = Optional.of(InodePath.of(rootPath, directory.inode()));
       }
       return directory.byNumber.orElseThrow();
     } catch (SkerryException e) {

@@ -2,7 +2,7 @@ package io.skerry.fuse.door;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.protocol.Operation;

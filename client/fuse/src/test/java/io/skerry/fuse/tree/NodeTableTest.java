@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.FileSystem;
-import io.skerry.client.SkerryException;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.proto.types.FileType;
@@ -56,7 +56,7 @@ final class NodeTableTest {
   }
 
   private static String by(long inode) throws SkerryException {
-    return FileSystem.byNumber("/demo", inode);
+    return InodePath.of("/demo", inode);
   }
 
   private void stale(Node node) {

@@ -1,0 +1,51 @@
+package io.skerry.client.auth;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The three PEM files of an identity, as joining wrote them.
+public record IdentityFiles(Path certificate, Path key, Path authority) {
+  /// Under their usual names in one folder.
+  public static IdentityFiles in(Path folder) {
+    return new IdentityFiles(
+        folder.resolve("certificate.pem"),
+        folder.resolve("key.pem"),
+        folder.resolve("authority.pem"));
+  }
+
+  /// Returns a source that rereads the files on each call and switches to a new certificate if it
+  /// is valid and names the same principal. The source is not thread-safe.
+  ///
+  /// @param initial the credentials in use now
+  public Supplier<MutualTls> reloading(MutualTls initial) {
+    return new JoinedAgain(this, initial)::look;
+  }
+
+  /// Loads the credentials.
+  ///
+  /// @throws SkerryException UNAUTHENTICATED if a file cannot be read
+  /// @throws GeneralSecurityException if a file is not valid PEM
+  public MutualTls read() throws SkerryException, GeneralSecurityException {
+    List<X509Certificate> chain = Pem.certificates(text(certificate));
+    return new MutualTls(
+        Pem.privateKey(text(key)), chain, Pem.certificates(text(authority)).get(0));
+  }
+
+  static String text(Path file) throws SkerryException {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new SkerryException(
+          ErrorCode.UNAUTHENTICATED, "", "cannot read the identity file " + file, e);
+    }
+  }
+}

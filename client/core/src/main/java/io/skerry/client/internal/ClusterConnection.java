@@ -1,0 +1,158 @@
+package io.skerry.client.internal;
+
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.SkerryProvider;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.auth.TokenLogin;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.internal.admin.AdminCalls;
+import io.skerry.client.internal.blockcache.BlockCache;
+import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.buffer.MemoryBudget;
+import io.skerry.client.internal.cache.Delegations;
+import io.skerry.client.internal.content.BatchWriters;
+import io.skerry.client.internal.content.ContentCalls;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.content.Leftovers;
+import io.skerry.client.internal.content.OpenFiles;
+import io.skerry.client.internal.content.PreparedFiles;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.rpc.MetadataRouter;
+import io.skerry.client.internal.session.Sessions;
+import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.client.internal.transport.CertificateRenewal;
+import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.stats.ContentCacheStatistics;
+import io.skerry.client.stats.MetadataCacheStatistics;
+import io.skerry.client.stats.TransferStatistics;
+import io.skerry.transport.marshal.ArrayPool;
+import io.skerry.transport.security.MutualTls;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Creates, owns and closes the components of one client.
+public final class ClusterConnection implements Skerry {
+  private final Channels channels;
+  private final Optional<TokenLogin> login;
+  private final Optional<CertificateRenewal> renewal;
+  private final Optional<BlockCache> kept;
+  private final Sessions sessions;
+  private final Optional<Delegations> delegations;
+  private final OpenFiles openFiles;
+  private final StorageNodes nodes;
+  private final Leftovers leftovers;
+  private final FileSystem files;
+  private final ClusterAdmin cluster;
+  private final MetadataRouter router;
+  private final DataContext data;
+
+  private ClusterConnection(ClientConfig config) {
+    kept = config.contentCache().map(BlockCache::open);
+    channels = new Channels(config.tls());
+    login = config.login();
+    renewal = certificates(config).map(present -> new CertificateRenewal(channels, present));
+    router =
+        new MetadataRouter(
+            channels, config.servers(), config.leaderHints(), config.callTimeout(), renewal);
+    boolean keeps = config.metadataCacheBytes() > 0;
+    sessions = new Sessions(router, keeps);
+    delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
+    nodes = new StorageNodes(channels, config.site(), config.rack());
+    MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
+    cluster = new AdminCalls(calls);
+    leftovers = new Leftovers(calls);
+    ContentCalls content = new ContentCalls(calls, leftovers);
+    openFiles = new OpenFiles(content);
+    data =
+        new DataContext(
+            content,
+            openFiles,
+            new PreparedFiles(content, leftovers),
+            leftovers,
+            new BatchWriters(config.memoryBytes()),
+            nodes,
+            new MemoryBudget(config.memoryBytes()),
+            new ArrayPool(config.memoryBytes() / 4),
+            new ArrayPool(config.memoryBytes() / 8),
+            kept,
+            BlockMemory.of(config.blockCacheBytes()),
+            config.parallelism(),
+            config.callTimeout());
+    files = new RemoteFileSystem(calls, cluster, data);
+  }
+
+  private static Optional<Supplier<MutualTls>> certificates(ClientConfig config) {
+    if (config.login().isPresent()) {
+      return Optional.of(config.login().get()::renewed);
+    }
+    return config.identityFiles().map(files -> files.reloading(config.tls()));
+  }
+
+  @Override
+  public FileSystem files() {
+    return files;
+  }
+
+  @Override
+  public ClusterAdmin cluster() {
+    return cluster;
+  }
+
+  @Override
+  public Instant accessEnds() {
+    return login
+        .map(TokenLogin::ends)
+        .orElseGet(() -> channels.tls().chain().get(0).getNotAfter().toInstant());
+  }
+
+  @Override
+  public TransferStatistics statistics() {
+    return nodes.statistics();
+  }
+
+  @Override
+  public MetadataCacheStatistics metadataCache() {
+    return delegations
+        .map(Delegations::counts)
+        .orElseGet(() -> new MetadataCacheStatistics(0, 0, 0, 0));
+  }
+
+  @Override
+  public ContentCacheStatistics contentCache() {
+    return kept.map(BlockCache::statistics)
+        .orElseGet(() -> new ContentCacheStatistics(0, 0, Optional.empty()));
+  }
+
+  @Override
+  public void close() {
+    renewal.ifPresent(CertificateRenewal::close);
+    openFiles.close();
+    leftovers.close();
+    delegations.ifPresent(Delegations::close);
+    sessions.close();
+    channels.close();
+    kept.ifPresent(BlockCache::close);
+  }
+
+  public MetadataRouter router() {
+    return router;
+  }
+
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  public DataContext data() {
+    return data;
+  }
+
+  /// Registered in `META-INF/services`.
+  public static final class Provider implements SkerryProvider {
+    @Override
+    public Skerry connect(ClientConfig config) {
+      return new ClusterConnection(config);
+    }
+  }
+}

@@ -1,0 +1,683 @@
+package io.skerry.client.internal;
+
+import static io.skerry.client.internal.path.CheckedPaths.changeable;
+import static io.skerry.client.internal.path.CheckedPaths.settable;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.DirectoryListing;
+import io.skerry.client.FileAttributes;
+import io.skerry.client.FileEditor;
+import io.skerry.client.FileLocks;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.FileWriter;
+import io.skerry.client.Links;
+import io.skerry.client.PosixUser;
+import io.skerry.client.SmallFile;
+import io.skerry.client.SpaceStatus;
+import io.skerry.client.Trash;
+import io.skerry.client.TreeClone;
+import io.skerry.client.TreeEntry;
+import io.skerry.client.TreeUsage;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.DirectoryQuotas;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.admin.QuotaCalls;
+import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.lock.LockCalls;
+import io.skerry.client.internal.namespace.AttributeCalls;
+import io.skerry.client.internal.namespace.DirectoryPage;
+import io.skerry.client.internal.namespace.ManyExtents;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.namespace.PagedListing;
+import io.skerry.client.internal.namespace.RemoteChangeFeed;
+import io.skerry.client.internal.namespace.StatusTranslation;
+import io.skerry.client.internal.namespace.TrashCalls;
+import io.skerry.client.internal.namespace.TreeWalk;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.read.ContentReader;
+import io.skerry.client.internal.read.ReaderHandle;
+import io.skerry.client.internal.write.ContentEditor;
+import io.skerry.client.internal.write.ContentWriter;
+import io.skerry.client.internal.write.EditorHandle;
+import io.skerry.client.internal.write.FileBatch;
+import io.skerry.client.internal.write.WriterStream;
+import io.skerry.client.spi.KeptFiles;
+import io.skerry.proto.rpc.CloneFileRequest;
+import io.skerry.proto.rpc.CloneRangeRequest;
+import io.skerry.proto.rpc.CloneTreeReply;
+import io.skerry.proto.rpc.CloneTreeRequest;
+import io.skerry.proto.rpc.ConcatenateRequest;
+import io.skerry.proto.rpc.DeleteTreeRequest;
+import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.MakeDirectoryRequest;
+import io.skerry.proto.rpc.MakeLinkRequest;
+import io.skerry.proto.rpc.MakeNodeRequest;
+import io.skerry.proto.rpc.MakeSymbolicLinkRequest;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.PunchHoleRequest;
+import io.skerry.proto.rpc.RemoveDirectoryRequest;
+import io.skerry.proto.rpc.RenameRequest;
+import io.skerry.proto.rpc.SetAttributesRequest;
+import io.skerry.proto.rpc.StatFileSystemReply;
+import io.skerry.proto.rpc.StatFileSystemRequest;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.SumTreeReply;
+import io.skerry.proto.rpc.SumTreeRequest;
+import io.skerry.proto.rpc.TruncateRequest;
+import io.skerry.proto.rpc.UnlinkRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/// Implements the file API: parses paths, sends namespace operations to the metadata servers and
+/// opens readers and writers. No server stores "/"; it is built from the list of namespaces.
+final class RemoteFileSystem implements FileSystem {
+  /// Entries of a page; some 100 bytes each.
+  private static final int PAGE = 4_000;
+
+  private static final int LOCATED_PAGE = 1_000;
+
+  /// Others may remove what was just made, or found.
+  private static final int MKDIR_ATTEMPTS = 8;
+
+  private final MetadataCalls calls;
+  private final ClusterAdmin admin;
+  private final DataContext data;
+  private final FileAttributes attributes;
+  private final FileLocks locks;
+
+  RemoteFileSystem(MetadataCalls calls, ClusterAdmin admin, DataContext data) {
+    this.calls = calls;
+    this.admin = admin;
+    this.data = data;
+    attributes = new AttributeCalls(calls);
+    locks = new LockCalls(calls);
+  }
+
+  @Override
+  public FileSystem actingFor(PosixUser user) {
+    MetadataCalls other = calls.actingFor(user);
+    return new RemoteFileSystem(other, admin, data.with(data.calls().with(other)));
+  }
+
+  @Override
+  public FileStatus stat(String path, Links links) throws SkerryException {
+    RemotePath parsed = RemotePath.parse(path);
+    return parsed.isTop()
+        ? StatusTranslation.top(admin.namespaces().size())
+        : calls.stat(parsed, links, 0);
+  }
+
+  @Override
+  public FileStatus access(String path, int rights) throws SkerryException {
+    return calls.stat(settable(path), Links.KEEP, rights);
+  }
+
+  @Override
+  public FileAttributes attributes() {
+    return attributes;
+  }
+
+  @Override
+  public ChangeFeed watch(String path) throws SkerryException {
+    return new RemoteChangeFeed(calls, settable(path), Optional.empty());
+  }
+
+  @Override
+  public ChangeFeed watch(String path, String place) throws SkerryException {
+    return new RemoteChangeFeed(calls, settable(path), Optional.of(place));
+  }
+
+  @Override
+  public FileLocks locks() {
+    return locks;
+  }
+
+  @Override
+  public DirectoryListing list(String path) throws SkerryException {
+    RemotePath directory = RemotePath.parse(path);
+    if (directory.isTop()) {
+      return listNamespaces();
+    }
+    return new PagedListing(list(directory, ""), after -> list(directory, after));
+  }
+
+  private DirectoryPage list(RemotePath directory, String after) throws SkerryException {
+    return list(directory, after, /* namesOnly= */ false);
+  }
+
+  private DirectoryPage list(RemotePath directory, String after, boolean namesOnly)
+      throws SkerryException {
+    ListRequest request =
+        DirectoryPage.request(directory, after).setLimit(PAGE).setNamesOnly(namesOnly).build();
+    return DirectoryPage.of(directory, after, calls.query(directory, Cacheable.LIST, request));
+  }
+
+  /// The namespaces that the caller may enter.
+  private DirectoryListing listNamespaces() throws SkerryException {
+    List<FileStatus> roots = new ArrayList<>();
+    for (NamespaceStatus namespace : admin.namespaces()) {
+      try {
+        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), Links.KEEP, 0));
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+          throw e;
+        }
+      }
+    }
+    return new PagedListing(
+        new DirectoryPage(roots, false, ""), after -> new DirectoryPage(List.of(), false, after));
+  }
+
+  @Override
+  public Iterator<TreeEntry> walk(String path, int levels, boolean located) throws SkerryException {
+    TreeWalk.Pages pages = pages(located);
+    return new TreeWalk(pages, levels, TreeWalk.THREADS).begin(path);
+  }
+
+  /// Returns the page source for a tree walk, which may start at "/".
+  private TreeWalk.Pages pages(boolean located) {
+    return (path, after) -> {
+      RemotePath directory = RemotePath.parse(path);
+      if (directory.isTop()) {
+        return new DirectoryPage(listNamespaces().toList(), false, "");
+      }
+      return located ? located(directory, after) : list(directory, after);
+    };
+  }
+
+  /// A page that says where contents are, too; never from memory.
+  private DirectoryPage located(RemotePath directory, String after) throws SkerryException {
+    ListRequest request =
+        DirectoryPage.request(directory, after).setLimit(LOCATED_PAGE).setLocated(true).build();
+    return DirectoryPage.of(
+        directory, after, calls.query(directory, Cacheable.LIST.method(), request));
+  }
+
+  @Override
+  public DirectoryListing listNames(String path) throws SkerryException {
+    RemotePath directory = settable(path);
+    return new PagedListing(names(directory, ""), after -> names(directory, after));
+  }
+
+  /// A page whose entries have of their attributes only number and kind.
+  private DirectoryPage names(RemotePath directory, String after) throws SkerryException {
+    return list(directory, after, /* namesOnly= */ true);
+  }
+
+  @Override
+  public FileStatus makeDirectory(String path, int mode) throws SkerryException {
+    return makeDirectory(changeable(path), mode, 0);
+  }
+
+  private FileStatus makeDirectory(RemotePath path, int mode, int umask) throws SkerryException {
+    StatReply reply =
+        calls.mutate(
+            path,
+            NamespaceServiceGrpc.getMakeDirectoryMethod(),
+            id ->
+                MakeDirectoryRequest.newBuilder()
+                    .setId(id)
+                    .setDirectory(path.reference())
+                    .setMode(mode)
+                    .setUmask(umask)
+                    .build());
+    return StatusTranslation.status(path, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus makeDirectory(String path, int mode, int umask) throws SkerryException {
+    return makeDirectory(changeable(path), mode, umask);
+  }
+
+  @Override
+  public void makeDirectories(String path, int mode, int umask) throws SkerryException {
+    RemotePath wanted = RemotePath.parse(path);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        makeWithParents(wanted, mode, umask);
+        return;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == MKDIR_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void makeWithParents(RemotePath wanted, int mode, int umask) throws SkerryException {
+    if (wanted.isTop()) {
+      return;
+    }
+    if (wanted.isNamespaceRoot()) {
+      requireDirectory(calls.stat(wanted, Links.KEEP, 0));
+      return;
+    }
+    try {
+      makeIfAbsent(wanted, mode, umask);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      makeWithParents(wanted.parent(), mode, umask);
+      makeIfAbsent(wanted, mode, umask);
+    }
+  }
+
+  private void makeIfAbsent(RemotePath path, int mode, int umask) throws SkerryException {
+    try {
+      FileStatus unused = makeDirectory(path, mode, umask);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+        throw e;
+      }
+      requireDirectory(calls.stat(path, Links.FOLLOW, 0));
+    }
+  }
+
+  private static void requireDirectory(FileStatus status) throws SkerryException {
+    if (!status.isDirectory()) {
+      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, status.path());
+    }
+  }
+
+  @Override
+  public FileWriter create(String path, CreateOptions options) throws SkerryException {
+    return new WriterStream(ContentWriter.open(data, changeable(path), options));
+  }
+
+  @Override
+  public List<CreateOutcome> createAll(List<SmallFile> files) {
+    return FileBatch.create(data, List.copyOf(files));
+  }
+
+  @Override
+  public FileEditor edit(String path, CreateOptions options) throws SkerryException {
+    return new EditorHandle(ContentEditor.open(data, changeable(path), options), locks);
+  }
+
+  @Override
+  public FileReader open(String path) throws SkerryException {
+    RemotePath file = RemotePath.parse(path);
+    if (file.isTop()) {
+      throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path);
+    }
+    return new ReaderHandle(ContentReader.open(data, file), locks);
+  }
+
+  @Override
+  public FileReader openHeld(String path, long position, int length) throws SkerryException {
+    return new ReaderHandle(ContentReader.openHeld(data, settable(path), position, length), locks);
+  }
+
+  @Override
+  public void rename(String source, String target, boolean replace) throws SkerryException {
+    RemotePath sourcePath = changeable(source);
+    RemotePath targetPath = changeable(target);
+    rename(sourcePath, targetPath, RenameRequest.newBuilder().setNoReplace(!replace));
+  }
+
+  private void rename(RemotePath source, RemotePath target, RenameRequest.Builder request)
+      throws SkerryException {
+    RenameRequest template =
+        request.setSource(source.reference()).setTarget(target.reference()).build();
+    calls.mutate(
+        source,
+        () -> source + " -> " + target,
+        NamespaceServiceGrpc.getRenameMethod(),
+        id -> template.toBuilder().setId(id).build());
+  }
+
+  @Override
+  public void exchange(String one, String other) throws SkerryException {
+    RemotePath onePath = changeable(one);
+    RemotePath otherPath = changeable(other);
+    rename(onePath, otherPath, RenameRequest.newBuilder().setExchange(true));
+  }
+
+  @Override
+  public void delete(String path) throws SkerryException {
+    RemotePath parsed = changeable(path);
+    calls.mutate(
+        parsed,
+        NamespaceServiceGrpc.getUnlinkMethod(),
+        id -> UnlinkRequest.newBuilder().setId(id).setFile(parsed.reference()).build());
+  }
+
+  @Override
+  public void removeDirectory(String path) throws SkerryException {
+    RemotePath parsed = changeable(path);
+    calls.mutate(
+        parsed,
+        NamespaceServiceGrpc.getRemoveDirectoryMethod(),
+        id ->
+            RemoveDirectoryRequest.newBuilder().setId(id).setDirectory(parsed.reference()).build());
+  }
+
+  @Override
+  public void deleteTree(String path) throws SkerryException {
+    deleteTree(changeable(path), /* forGood= */ false);
+  }
+
+  /// @param forGood past the trash
+  private void deleteTree(RemotePath path, boolean forGood) throws SkerryException {
+    calls.mutate(
+        path,
+        NamespaceServiceGrpc.getDeleteTreeMethod(),
+        id ->
+            DeleteTreeRequest.newBuilder()
+                .setId(id)
+                .setTree(path.reference())
+                .setForGood(forGood)
+                .build());
+  }
+
+  @Override
+  public void deleteTreeForGood(String path) throws SkerryException {
+    deleteTree(changeable(path), /* forGood= */ true);
+  }
+
+  @Override
+  public Trash trash() {
+    return new TrashCalls(calls);
+  }
+
+  @Override
+  public FileStatus createLink(String link, String existing) throws SkerryException {
+    RemotePath existingPath = changeable(existing);
+    RemotePath linkPath = changeable(link);
+    StatReply reply =
+        calls.mutate(
+            existingPath,
+            () -> linkPath + " -> " + existingPath,
+            NamespaceServiceGrpc.getMakeLinkMethod(),
+            id ->
+                MakeLinkRequest.newBuilder()
+                    .setId(id)
+                    .setExisting(existingPath.reference(Links.KEEP))
+                    .setLink(linkPath.reference())
+                    .build());
+    return StatusTranslation.status(linkPath, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus createSpecial(String path, FileType type, int mode, int umask, long device)
+      throws SkerryException {
+    RemotePath parsed = changeable(path);
+    StatReply reply =
+        calls.mutate(
+            parsed,
+            NamespaceServiceGrpc.getMakeNodeMethod(),
+            id ->
+                MakeNodeRequest.newBuilder()
+                    .setId(id)
+                    .setFile(parsed.reference())
+                    .setTypeValue(type.number())
+                    .setMode(mode)
+                    .setUmask(umask)
+                    .setDevice(device)
+                    .build());
+    return StatusTranslation.status(parsed, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus createSymbolicLink(String link, String target) throws SkerryException {
+    RemotePath parsed = changeable(link);
+    StatReply reply =
+        calls.mutate(
+            parsed,
+            NamespaceServiceGrpc.getMakeSymbolicLinkMethod(),
+            id ->
+                MakeSymbolicLinkRequest.newBuilder()
+                    .setId(id)
+                    .setLink(parsed.reference())
+                    .setTarget(target)
+                    .build());
+    return StatusTranslation.status(parsed, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus setMode(String path, int mode) throws SkerryException {
+    RemotePath parsed = settable(path);
+    return set(parsed, Links.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
+  }
+
+  private FileStatus set(RemotePath path, Links links, SetAttributesRequest.Builder request)
+      throws SkerryException {
+    SetAttributesRequest template = request.setFile(path.reference(links)).build();
+    StatReply reply =
+        calls.mutate(
+            path,
+            NamespaceServiceGrpc.getSetAttributesMethod(),
+            id -> template.toBuilder().setId(id).build());
+    return StatusTranslation.status(path, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus setOwner(
+      String path, Optional<String> owner, Optional<String> group, Links links)
+      throws SkerryException {
+    RemotePath parsed = settable(path);
+    SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
+    owner.ifPresent(request::setOwner);
+    group.ifPresent(request::setGroup);
+    return set(parsed, links, request);
+  }
+
+  @Override
+  public FileStatus setTimes(
+      String path, Optional<Instant> atime, Optional<Instant> mtime, Links links)
+      throws SkerryException {
+    RemotePath parsed = settable(path);
+    SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
+    atime.map(StatusTranslation::nanos).ifPresent(request::setAtimeNanos);
+    mtime.map(StatusTranslation::nanos).ifPresent(request::setMtimeNanos);
+    return set(parsed, links, request);
+  }
+
+  @Override
+  public FileStatus touch(String path) throws SkerryException {
+    RemotePath parsed = settable(path);
+    return set(
+        parsed,
+        Links.FOLLOW,
+        SetAttributesRequest.newBuilder().setAtimeNow(true).setMtimeNow(true));
+  }
+
+  @Override
+  public FileStatus truncate(String path, long size) throws SkerryException {
+    RemotePath parsed = changeable(path);
+    return ManyExtents.truncate(
+        size, part -> cut(parsed, part), () -> calls.stat(parsed, Links.FOLLOW, 0).size());
+  }
+
+  private FileStatus cut(RemotePath path, long size) throws SkerryException {
+    StatReply reply =
+        calls.mutate(
+            path,
+            NamespaceServiceGrpc.getTruncateMethod(),
+            id ->
+                TruncateRequest.newBuilder()
+                    .setId(id)
+                    .setFile(path.reference(Links.FOLLOW))
+                    .setSize(size)
+                    .build());
+    return StatusTranslation.status(path, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus extend(String path, long size) throws SkerryException {
+    RemotePath parsed = changeable(path);
+    return hole(parsed, PunchHoleRequest.newBuilder().setOffset(size).setExtend(true));
+  }
+
+  private FileStatus hole(RemotePath path, PunchHoleRequest.Builder request)
+      throws SkerryException {
+    PunchHoleRequest template = request.setFile(path.reference(Links.FOLLOW)).build();
+    StatReply reply =
+        calls.mutate(
+            path,
+            NamespaceServiceGrpc.getPunchHoleMethod(),
+            id -> template.toBuilder().setId(id).build());
+    return StatusTranslation.status(path, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus punchHole(String path, long offset, long length) throws SkerryException {
+    RemotePath parsed = changeable(path);
+    return ManyExtents.punch(
+        offset,
+        length,
+        (from, part) ->
+            hole(parsed, PunchHoleRequest.newBuilder().setOffset(from).setLength(part)));
+  }
+
+  @Override
+  public FileStatus cloneFile(String source, String target, int mode) throws SkerryException {
+    RemotePath sourcePath = changeable(source);
+    RemotePath targetPath = changeable(target);
+    StatReply reply =
+        calls.mutate(
+            sourcePath,
+            () -> sourcePath + " -> " + targetPath,
+            NamespaceServiceGrpc.getCloneFileMethod(),
+            id ->
+                CloneFileRequest.newBuilder()
+                    .setId(id)
+                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setTarget(targetPath.reference())
+                    .setMode(mode)
+                    .build());
+    return StatusTranslation.status(targetPath, reply.getAttributes());
+  }
+
+  @Override
+  public TreeClone cloneTree(String source, String target, boolean keepTimes)
+      throws SkerryException {
+    RemotePath sourcePath = changeable(source);
+    RemotePath targetPath = changeable(target);
+    CloneTreeReply reply =
+        calls.mutate(
+            sourcePath,
+            () -> sourcePath + " -> " + targetPath,
+            NamespaceServiceGrpc.getCloneTreeMethod(),
+            id ->
+                CloneTreeRequest.newBuilder()
+                    .setId(id)
+                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setTarget(targetPath.reference())
+                    .setKeepTimes(keepTimes)
+                    .build());
+    return new TreeClone(
+        StatusTranslation.status(targetPath, reply.getDirectory().getAttributes()),
+        reply.getFiles(),
+        reply.getDirectories(),
+        reply.getOthers(),
+        reply.getBytes());
+  }
+
+  @Override
+  public FileStatus cloneRange(
+      String source, long offset, long length, String target, long targetOffset)
+      throws SkerryException {
+    RemotePath sourcePath = changeable(source);
+    RemotePath targetPath = changeable(target);
+    StatReply reply =
+        calls.mutate(
+            targetPath,
+            () -> sourcePath + " -> " + targetPath,
+            NamespaceServiceGrpc.getCloneRangeMethod(),
+            id ->
+                CloneRangeRequest.newBuilder()
+                    .setId(id)
+                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setOffset(offset)
+                    .setLength(length)
+                    .setTarget(targetPath.reference(Links.FOLLOW))
+                    .setTargetOffset(targetOffset)
+                    .build());
+    return StatusTranslation.status(targetPath, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus concatenate(String path, List<String> sources) throws SkerryException {
+    List<RemotePath> sourcePaths = new ArrayList<>();
+    for (String source : sources) {
+      sourcePaths.add(changeable(source));
+    }
+    RemotePath parsed = changeable(path);
+    ConcatenateRequest.Builder request =
+        ConcatenateRequest.newBuilder().setFile(parsed.reference(Links.FOLLOW));
+    sourcePaths.forEach(source -> request.addSources(source.reference()));
+    ConcatenateRequest template = request.build();
+    StatReply reply =
+        calls.mutate(
+            parsed,
+            NamespaceServiceGrpc.getConcatenateMethod(),
+            id -> template.toBuilder().setId(id).build());
+    return StatusTranslation.status(parsed, reply.getAttributes());
+  }
+
+  @Override
+  public TreeUsage usage(String path, Links links) throws SkerryException {
+    RemotePath tree = settable(path);
+    SumTreeRequest.Builder request = SumTreeRequest.newBuilder().setTree(tree.reference(links));
+    TreeUsage sum = new TreeUsage(0, 0, 0, 0);
+    SumTreeReply reply;
+    do {
+      reply = calls.query(tree, NamespaceServiceGrpc.getSumTreeMethod(), request.build());
+      sum =
+          new TreeUsage(
+              sum.files() + reply.getFiles(),
+              sum.directories() + reply.getDirectories(),
+              sum.bytes() + reply.getBytes(),
+              sum.closed() + reply.getClosed());
+      request.clearCounted().addAllCounted(reply.getCountedList());
+    } while (reply.getCountedCount() > 0);
+    return sum;
+  }
+
+  @Override
+  public SpaceStatus space(String namespace) throws SkerryException {
+    String path = namespace.startsWith("/") ? namespace : "/" + namespace;
+    RemotePath parsed = settable(path);
+    StatFileSystemRequest.Builder request =
+        StatFileSystemRequest.newBuilder().setNamespace(parsed.namespace());
+    if (!parsed.isNamespaceRoot()) {
+      request.setBelow(parsed.reference(Links.FOLLOW));
+    }
+    StatFileSystemReply reply =
+        calls.query(parsed, NamespaceServiceGrpc.getStatFileSystemMethod(), request.build());
+    return new SpaceStatus(
+        reply.getCapacityBytes(),
+        reply.getFreeBytes(),
+        reply.getCopies(),
+        reply.getInodes(),
+        reply.getUsedBytes(),
+        reply.getQuotaBytes(),
+        reply.getQuotaInodes());
+  }
+
+  @Override
+  public DirectoryQuotas quotas() {
+    return new QuotaCalls(calls);
+  }
+
+  @Override
+  public <T> T extension(Class<T> type) {
+    if (type != KeptFiles.class) {
+      throw new IllegalArgumentException("unsupported extension " + type.getName());
+    }
+    return type.cast(new KeptCalls(calls, data, locks));
+  }
+}

@@ -1,0 +1,482 @@
+package io.skerry.client.internal.admin;
+
+import io.grpc.MethodDescriptor;
+import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.BackgroundJob;
+import io.skerry.client.admin.Backups;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.NewAccessToken;
+import io.skerry.client.admin.NodeRevocation;
+import io.skerry.client.admin.UpgradeStatus;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.AccessTokenServiceGrpc;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.rpc.CreateAccessTokenReply;
+import io.skerry.proto.rpc.CreateAccessTokenRequest;
+import io.skerry.proto.rpc.CreateGroupRequest;
+import io.skerry.proto.rpc.CreateNamespaceRequest;
+import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.rpc.CreateUserRequest;
+import io.skerry.proto.rpc.DescribeClusterRequest;
+import io.skerry.proto.rpc.DescribeUpgradeRequest;
+import io.skerry.proto.rpc.FinalizeUpgradeRequest;
+import io.skerry.proto.rpc.GrantRoleRequest;
+import io.skerry.proto.rpc.HealthRequest;
+import io.skerry.proto.rpc.ListAccessTokensRequest;
+import io.skerry.proto.rpc.ListGroupsRequest;
+import io.skerry.proto.rpc.ListJobsReply;
+import io.skerry.proto.rpc.ListJobsRequest;
+import io.skerry.proto.rpc.ListNamespacesRequest;
+import io.skerry.proto.rpc.ListUsersRequest;
+import io.skerry.proto.rpc.NameList;
+import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.NamespacePatch;
+import io.skerry.proto.rpc.NodeReply;
+import io.skerry.proto.rpc.NodeRequest;
+import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.rpc.RecodeRequest;
+import io.skerry.proto.rpc.RevokeAccessTokenReply;
+import io.skerry.proto.rpc.RevokeAccessTokenRequest;
+import io.skerry.proto.rpc.RevokeUserRequest;
+import io.skerry.proto.rpc.RoleGrant;
+import io.skerry.proto.rpc.SetActingRequest;
+import io.skerry.proto.rpc.SetUserGroupsRequest;
+import io.skerry.proto.rpc.UpdateNamespaceRequest;
+import io.skerry.proto.rpc.UserGroupInfo;
+import io.skerry.proto.rpc.WhoAmIRequest;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Calls to the cluster service, answered by the leader of group 0.
+public final class AdminCalls implements ClusterAdmin {
+  private final BackupCalls backups;
+  private final Keys keys;
+  private final MetadataCalls calls;
+
+  public AdminCalls(MetadataCalls calls) {
+    this.calls = calls;
+    this.backups = new BackupCalls(calls);
+    this.keys = new KeyCalls(calls);
+  }
+
+  @Override
+  public Backups backups() {
+    return backups;
+  }
+
+  @Override
+  public Keys keys() {
+    return keys;
+  }
+
+  @Override
+  public long examine(Consumer<CheckFinding> found) throws SkerryException {
+    return backups.check(found);
+  }
+
+  @Override
+  public long examineContents(List<String> without, Consumer<CheckFinding> found)
+      throws SkerryException {
+    return backups.checkContents(without, found);
+  }
+
+  @Override
+  public ClusterDescription describe() throws SkerryException {
+    return ClusterTranslation.description(
+        calls.queryCluster(
+            ClusterServiceGrpc.getDescribeClusterMethod(),
+            DescribeClusterRequest.getDefaultInstance()));
+  }
+
+  @Override
+  public HealthReport health() throws SkerryException {
+    return ClusterTranslation.health(
+        calls.queryCluster(
+            ClusterServiceGrpc.getHealthMethod(), HealthRequest.getDefaultInstance()));
+  }
+
+  @Override
+  public NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException {
+    NamespaceInfo.Builder namespace =
+        NamespaceInfo.newBuilder()
+            .setName(spec.name())
+            .setOwner(spec.owner())
+            .setGroup(spec.group())
+            .setMode(spec.mode())
+            .setCopies(spec.copies())
+            .addAllSites(spec.sites().ofCopies())
+            .setMinCopies(spec.minCopies())
+            .setBlockBytes(spec.blockBytes())
+            .setChunkBytes(spec.chunkBytes());
+    if (spec.ownGroup()) {
+      // Fails at a server so old that it would pass over the wish.
+      UpgradeStatus unused = upgrade();
+    }
+    spec.inlineBytes().ifPresent(namespace::setInlineBytes);
+    spec.compression().ifPresent(wanted -> namespace.setCompression(wanted.number()));
+    return ClusterTranslation.namespace(
+        calls
+            .mutateCluster(
+                "namespace " + spec.name(),
+                ClusterServiceGrpc.getCreateNamespaceMethod(),
+                id ->
+                    CreateNamespaceRequest.newBuilder()
+                        .setId(id)
+                        .setNamespace(namespace)
+                        .setOwnGroup(spec.ownGroup())
+                        .build())
+            .getNamespace());
+  }
+
+  @Override
+  public NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
+      throws SkerryException {
+    UpdateNamespaceRequest template =
+        UpdateNamespaceRequest.newBuilder()
+            .addAllNamespaces(names)
+            .setPatch(encode(update))
+            .build();
+    return ClusterTranslation.namespace(
+        calls
+            .administer(
+                ClusterServiceGrpc.getUpdateNamespaceMethod(),
+                id -> template.toBuilder().setId(id).build())
+            .getNamespace());
+  }
+
+  private static NamespacePatch encode(NamespaceUpdate update) {
+    NamespacePatch.Builder patch = NamespacePatch.newBuilder();
+    update.replicas().ifPresent(patch::setReplicas);
+    update.minReplicas().ifPresent(patch::setMinReplicas);
+    update
+        .sites()
+        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.ofCopies())));
+    update.erasureCoding().map(Coding::toString).ifPresent(patch::setErasureCoding);
+    if (update.disableErasureCoding()) {
+      patch.setErasureCoding("");
+    }
+    update.erasureCodingAfter().ifPresent(it -> patch.setErasureCodingAfterSeconds(it.toSeconds()));
+    update.compression().map(Compression::number).ifPresent(patch::setCompression);
+    update.inlineThreshold().ifPresent(patch::setInlineThreshold);
+    update.trash().ifPresent(it -> patch.setTrashSeconds(it.toSeconds()));
+    update.quotaBytes().ifPresent(patch::setQuotaBytes);
+    update.quotaInodes().ifPresent(patch::setQuotaInodes);
+    update.leaderSite().ifPresent(patch::setLeaderSite);
+    update.voters().ifPresent(it -> patch.setVoters(NameList.newBuilder().addAllNames(it)));
+    return patch.build();
+  }
+
+  @Override
+  public long startRecoding(String namespace) throws SkerryException {
+    return recode(RecodeRequest.newBuilder().setNamespace(namespace).build());
+  }
+
+  private long recode(RecodeRequest template) throws SkerryException {
+    return calls
+        .administer(
+            template.getNamespace(),
+            ClusterServiceGrpc.getRecodeMethod(),
+            id -> template.toBuilder().setId(id).build())
+        .getBytes();
+  }
+
+  @Override
+  public long stopRecoding(String namespace) throws SkerryException {
+    return recode(RecodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
+  }
+
+  @Override
+  public NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
+      throws SkerryException {
+    RoleGrant grant = RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
+    return ClusterTranslation.namespace(
+        calls
+            .administer(
+                ClusterServiceGrpc.getGrantRoleMethod(),
+                id ->
+                    GrantRoleRequest.newBuilder()
+                        .setId(id)
+                        .setNamespace(namespace)
+                        .setGrant(grant)
+                        .build())
+            .getNamespace());
+  }
+
+  @Override
+  public List<NamespaceStatus> namespaces() throws SkerryException {
+    return calls
+        .queryCluster(
+            ClusterServiceGrpc.getListNamespacesMethod(),
+            ListNamespacesRequest.getDefaultInstance())
+        .getNamespacesList()
+        .stream()
+        .map(ClusterTranslation::namespace)
+        .toList();
+  }
+
+  @Override
+  public UserAccount revokeUser(String name) throws SkerryException {
+    return ClusterTranslation.user(
+        calls
+            .administer(
+                ClusterServiceGrpc.getRevokeUserMethod(),
+                id -> RevokeUserRequest.newBuilder().setId(id).setName(name).build())
+            .getUser());
+  }
+
+  @Override
+  public UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException {
+    return ClusterTranslation.user(
+        calls
+            .mutateCluster(
+                "user " + name,
+                ClusterServiceGrpc.getCreateUserMethod(),
+                id ->
+                    CreateUserRequest.newBuilder()
+                        .setId(id)
+                        .setName(name)
+                        .setUid(uid)
+                        .addAllGroups(groups)
+                        .build())
+            .getUser());
+  }
+
+  @Override
+  public UserAccount setActing(String name, List<IdRange> ranges) throws SkerryException {
+    SetActingRequest.Builder template = SetActingRequest.newBuilder().setName(name);
+    ranges.forEach(
+        range -> template.addRangesBuilder().setFirst(range.first()).setLast(range.last()));
+    return ClusterTranslation.user(
+        calls
+            .administer(
+                ClusterServiceGrpc.getSetActingMethod(), id -> template.clone().setId(id).build())
+            .getUser());
+  }
+
+  @Override
+  public UserAccount setUserGroups(String name, List<String> groups) throws SkerryException {
+    SetUserGroupsRequest.Builder template =
+        SetUserGroupsRequest.newBuilder().setName(name).addAllGroups(groups);
+    return ClusterTranslation.user(
+        calls
+            .administer(
+                ClusterServiceGrpc.getSetUserGroupsMethod(),
+                id -> template.clone().setId(id).build())
+            .getUser());
+  }
+
+  @Override
+  public List<UserAccount> users() throws SkerryException {
+    return calls
+        .queryCluster(
+            ClusterServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance())
+        .getUsersList()
+        .stream()
+        .map(ClusterTranslation::user)
+        .toList();
+  }
+
+  @Override
+  public UserGroup createGroup(String name, int gid) throws SkerryException {
+    UserGroupInfo group =
+        calls
+            .mutateCluster(
+                "group " + name,
+                ClusterServiceGrpc.getCreateGroupMethod(),
+                id -> CreateGroupRequest.newBuilder().setId(id).setName(name).setGid(gid).build())
+            .getGroup();
+    return new UserGroup(group.getName(), group.getGid());
+  }
+
+  @Override
+  public List<UserGroup> groups() throws SkerryException {
+    return calls
+        .queryCluster(
+            ClusterServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance())
+        .getGroupsList()
+        .stream()
+        .map(group -> new UserGroup(group.getName(), group.getGid()))
+        .toList();
+  }
+
+  @Override
+  public String createToken(String role, String name, String site, String rack, Duration validFor)
+      throws SkerryException {
+    int validSeconds = Math.toIntExact(validFor.toSeconds());
+    CreateTokenRequest template =
+        CreateTokenRequest.newBuilder()
+            .setRole(role)
+            .setName(name)
+            .setSite(site)
+            .setRack(rack)
+            .setValidSeconds(validSeconds)
+            .build();
+    return calls
+        .administer(
+            ClusterServiceGrpc.getCreateTokenMethod(), id -> template.toBuilder().setId(id).build())
+        .getToken();
+  }
+
+  @Override
+  public NewAccessToken createAccessToken(
+      String user, String note, Duration validFor, TokenScope scope) throws SkerryException {
+    int validSeconds = Math.toIntExact(validFor.toSeconds());
+    CreateAccessTokenRequest template =
+        CreateAccessTokenRequest.newBuilder()
+            .setUser(user)
+            .setNote(note)
+            .setValidSeconds(validSeconds)
+            .setReadOnly(scope.readOnly())
+            .setNamespace(scope.namespace())
+            .build();
+    CreateAccessTokenReply reply =
+        calls.administer(
+            AccessTokenServiceGrpc.getCreateAccessTokenMethod(),
+            id -> template.toBuilder().setId(id).build());
+    return new NewAccessToken(reply.getToken(), ClusterTranslation.accessToken(reply.getInfo()));
+  }
+
+  @Override
+  public List<AccessTokenStatus> accessTokens(String user) throws SkerryException {
+    return calls
+        .queryCluster(
+            AccessTokenServiceGrpc.getListAccessTokensMethod(),
+            ListAccessTokensRequest.newBuilder().setUser(user).build())
+        .getTokensList()
+        .stream()
+        .map(ClusterTranslation::accessToken)
+        .toList();
+  }
+
+  @Override
+  public void revokeAccessToken(String user, String tokenId) throws SkerryException {
+    RevokeAccessTokenReply unused =
+        calls.administer(
+            AccessTokenServiceGrpc.getRevokeAccessTokenMethod(),
+            id ->
+                RevokeAccessTokenRequest.newBuilder()
+                    .setId(id)
+                    .setUser(user)
+                    .setToken(tokenId)
+                    .build());
+  }
+
+  @Override
+  public int drainNode(String name) throws SkerryException {
+    return node(name, ClusterServiceGrpc.getDrainNodeMethod(), false).getPlacementGroups();
+  }
+
+  private NodeReply node(String name, MethodDescriptor<NodeRequest, NodeReply> method, boolean lost)
+      throws SkerryException {
+    return calls.administer(
+        method, id -> NodeRequest.newBuilder().setId(id).setName(name).setLost(lost).build());
+  }
+
+  @Override
+  public void maintainNode(String name, Duration away) throws SkerryException {
+    NodeReply unused =
+        calls.administer(
+            ClusterServiceGrpc.getMaintainNodeMethod(),
+            id ->
+                NodeRequest.newBuilder()
+                    .setId(id)
+                    .setName(name)
+                    .setAwayMillis(away.toMillis())
+                    .build());
+  }
+
+  @Override
+  public void setNodeVote(String name, boolean votes) throws SkerryException {
+    NodeReply unused =
+        calls.administer(
+            ClusterServiceGrpc.getSetNodeVoteMethod(),
+            id -> NodeRequest.newBuilder().setId(id).setName(name).setVotes(votes).build());
+  }
+
+  @Override
+  public List<BackgroundJob> jobs() throws SkerryException {
+    ListJobsRequest request = ListJobsRequest.getDefaultInstance();
+    return calls
+        .queryCluster(ClusterServiceGrpc.getListJobsMethod(), request)
+        .getJobsList()
+        .stream()
+        .map(
+            job ->
+                new BackgroundJob(
+                    job.getName(), job.getWhat(), Duration.ofMillis(job.getPausedMillis())))
+        .toList();
+  }
+
+  @Override
+  public void pauseJob(String name, Duration pause) throws SkerryException {
+    ListJobsReply unused =
+        calls.administer(
+            ClusterServiceGrpc.getPauseJobMethod(),
+            id ->
+                PauseJobRequest.newBuilder()
+                    .setId(id)
+                    .setJob(name)
+                    .setMillis(pause.toMillis())
+                    .build());
+  }
+
+  @Override
+  public NodeRevocation revokeNode(String name) throws SkerryException {
+    NodeReply reply = node(name, ClusterServiceGrpc.getRevokeNodeMethod(), false);
+    return switch (reply.getNode().getDuty()) {
+      case "" -> NodeRevocation.TOKENS_ONLY;
+      case "removed" -> NodeRevocation.NAME;
+      default -> NodeRevocation.CERTIFICATES;
+    };
+  }
+
+  @Override
+  public void resumeNode(String name) throws SkerryException {
+    NodeReply unused = node(name, ClusterServiceGrpc.getResumeNodeMethod(), false);
+  }
+
+  @Override
+  public void removeNode(String name, boolean lost) throws SkerryException {
+    NodeReply unused = node(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
+  }
+
+  @Override
+  public UserAccount whoAmI() throws SkerryException {
+    return ClusterTranslation.user(
+        calls
+            .queryCluster(ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+            .getUser());
+  }
+
+  @Override
+  public UpgradeStatus upgrade() throws SkerryException {
+    return ClusterTranslation.upgrade(
+        calls.queryCluster(
+            ClusterServiceGrpc.getDescribeUpgradeMethod(),
+            DescribeUpgradeRequest.getDefaultInstance()));
+  }
+
+  @Override
+  public UpgradeStatus finalizeUpgrade() throws SkerryException {
+    return ClusterTranslation.upgrade(
+        calls.administer(
+            ClusterServiceGrpc.getFinalizeUpgradeMethod(),
+            id -> FinalizeUpgradeRequest.newBuilder().setId(id).build()));
+  }
+}

@@ -1,0 +1,106 @@
+package io.skerry.client.internal.admin;
+
+import io.skerry.client.admin.ErasedKeys;
+import io.skerry.client.admin.KeyStatus;
+import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.MasterKeyStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.EraseNamespaceKeysReply;
+import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
+import io.skerry.proto.rpc.KeyServiceGrpc;
+import io.skerry.proto.rpc.ListKeysReply;
+import io.skerry.proto.rpc.ListKeysRequest;
+import io.skerry.proto.rpc.MasterKeyInfo;
+import io.skerry.proto.rpc.NamespaceKeyInfo;
+import io.skerry.proto.rpc.RotateMasterKeyRequest;
+import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Calls about keys, answered by the leader of group 0.
+final class KeyCalls implements Keys {
+  private final MetadataCalls calls;
+
+  public KeyCalls(MetadataCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public List<KeyStatus> list() throws SkerryException {
+    return listed().getNamespacesList().stream().map(KeyCalls::status).toList();
+  }
+
+  private ListKeysReply listed() throws SkerryException {
+    return calls.queryCluster(
+        KeyServiceGrpc.getListKeysMethod(), ListKeysRequest.getDefaultInstance());
+  }
+
+  private static MasterKeyStatus status(MasterKeyInfo key) {
+    long since = key.getSinceMillis();
+    return new MasterKeyStatus(
+        key.getName(),
+        key.getVersion(),
+        since == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(since)),
+        key.getServersList().stream()
+            .map(
+                server ->
+                    new MasterKeyStatus.Server(
+                        server.getName(),
+                        server.getUp(),
+                        server.getKeysList(),
+                        server.getVersion()))
+            .toList());
+  }
+
+  private static KeyStatus status(NamespaceKeyInfo key) {
+    return new KeyStatus(
+        key.getNamespace(), key.getVersion(), key.getFormer(), key.getPercent(), key.getErased());
+  }
+
+  @Override
+  public KeyStatus rotate(String namespace) throws SkerryException {
+    return status(
+        calls
+            .administer(
+                KeyServiceGrpc.getRotateNamespaceKeyMethod(),
+                id ->
+                    RotateNamespaceKeyRequest.newBuilder()
+                        .setId(id)
+                        .setNamespace(namespace)
+                        .build())
+            .getKey());
+  }
+
+  @Override
+  public MasterKeyStatus master() throws SkerryException {
+    return status(listed().getMaster());
+  }
+
+  @Override
+  public MasterKeyStatus rotateMaster() throws SkerryException {
+    return status(
+        calls
+            .administer(
+                KeyServiceGrpc.getRotateMasterKeyMethod(),
+                id -> RotateMasterKeyRequest.newBuilder().setId(id).build())
+            .getKey());
+  }
+
+  @Override
+  public ErasedKeys erase(String namespace, String confirmation) throws SkerryException {
+    EraseNamespaceKeysReply reply =
+        calls.administer(
+            KeyServiceGrpc.getEraseNamespaceKeysMethod(),
+            id ->
+                EraseNamespaceKeysRequest.newBuilder()
+                    .setId(id)
+                    .setNamespace(namespace)
+                    .setConfirmation(confirmation)
+                    .build());
+    return new ErasedKeys(
+        reply.getBackupsList().stream().map(BackupCalls::status).toList(),
+        List.copyOf(reply.getServersList()));
+  }
+}

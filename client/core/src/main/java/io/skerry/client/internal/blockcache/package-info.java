@@ -1,0 +1,5 @@
+/// Caches encrypted blocks on disk and in memory.
+@NullMarked
+package io.skerry.client.internal.blockcache;
+
+import org.jspecify.annotations.NullMarked;

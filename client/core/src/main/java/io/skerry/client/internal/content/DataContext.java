@@ -1,0 +1,50 @@
+package io.skerry.client.internal.content;
+
+import io.skerry.client.internal.blockcache.BlockCache;
+import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.buffer.MemoryBudget;
+import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.transport.marshal.ArrayPool;
+import java.time.Duration;
+import java.util.Optional;
+
+/// What all open files of a client share.
+///
+/// @param frames arrays of what is written, sealed
+/// @param ranges arrays of what is read, opened
+/// @param kept what was read before
+/// @param memory what was read here and there
+/// @param parallelism ranges fetched at once for each open file
+/// @param callTimeout how long a file keeps trying when no copy can be reached
+public record DataContext(
+    ContentCalls calls,
+    OpenFiles open,
+    PreparedFiles prepared,
+    Leftovers leftovers,
+    BatchWriters batches,
+    StorageNodes nodes,
+    MemoryBudget budget,
+    ArrayPool frames,
+    ArrayPool ranges,
+    Optional<BlockCache> kept,
+    Optional<BlockMemory> memory,
+    int parallelism,
+    Duration callTimeout) {
+  /// The same with calls that are made for somebody else.
+  public DataContext with(ContentCalls other) {
+    return new DataContext(
+        other,
+        open,
+        prepared,
+        leftovers,
+        batches,
+        nodes,
+        budget,
+        frames,
+        ranges,
+        kept,
+        memory,
+        parallelism,
+        callTimeout);
+  }
+}

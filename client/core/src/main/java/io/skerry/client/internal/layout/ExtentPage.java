@@ -1,0 +1,212 @@
+package io.skerry.client.internal.layout;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.ContentLocation;
+import io.skerry.client.ContentLocation.Holder;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.crypto.ContentKey;
+import io.skerry.client.internal.crypto.InlineBlocks;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.proto.rpc.CodedChunk;
+import io.skerry.proto.rpc.Extent;
+import io.skerry.proto.rpc.FileKey;
+import io.skerry.proto.rpc.HoldChunksReply;
+import io.skerry.proto.rpc.InlineChunk;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/// The extents of one stretch of a file with everything it takes to read them.
+///
+/// @param from first byte covered
+/// @param to end of the covered stretch
+/// @param grantedAtNanos by System.nanoTime
+/// @param chunks that the extents lie in, in the order that the proof is for
+/// @param proof that these are chunks of this version of the file
+/// @param layout changes when the same content comes to lie in other chunks
+public record ExtentPage(
+    long from,
+    long to,
+    NavigableMap<Long, PlacedExtent> extents,
+    long grantedAtNanos,
+    List<ChunkId> chunks,
+    ByteString proof,
+    long layout) {
+  /// Grants to read live 25 s, of which the answer to an open may have spent 2.5 s in memory.
+  private static final long READABLE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  /// A run of file bytes inside one chunk.
+  ///
+  /// @param offset in the file
+  /// @param chunkOffset of the run, in the chunk
+  /// @param chunkLength plaintext bytes of the whole chunk
+  public record PlacedExtent(
+      long offset,
+      int length,
+      int chunkOffset,
+      int chunkLength,
+      PlacedChunk placed,
+      ContentKey key,
+      int blockBytes) {
+    private PlacedExtent in(Map<ChunkId, PlacedChunk> fresh) {
+      return new PlacedExtent(
+          offset, length, chunkOffset, chunkLength, placed.renewed(fresh), key, blockBytes);
+    }
+  }
+
+  /// @param from the offset that was asked for
+  public static ExtentPage of(RemotePath path, OpenFileReply reply, long from)
+      throws SkerryException {
+    Map<ChunkId, PlacedChunk> chunks = new HashMap<>();
+    PlacedChunk.of(reply.getGrantsList(), reply.getNodesList())
+        .forEach(placed -> chunks.put(placed.chunk(), placed));
+    for (InlineChunk inline : reply.getInlineList()) {
+      InlineBlocks blocks = new InlineBlocks(inline.getSealed());
+      chunks.computeIfPresent(id(inline.getChunk()), (id, placed) -> placed.with(blocks));
+    }
+    for (CodedChunk coded : reply.getCodedList()) {
+      chunks.computeIfPresent(id(coded.getChunk()), (id, it) -> it.with(places(coded, chunks)));
+    }
+    Map<Long, ContentKey> keys = new HashMap<>();
+    for (FileKey key : reply.getKeysList()) {
+      keys.put(key.getId(), new ContentKey(key.getKey()));
+    }
+    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
+    long end = from;
+    for (Extent extent : reply.getExtentsList()) {
+      ChunkId chunk = id(extent.getChunk());
+      PlacedChunk placed = chunks.get(chunk);
+      ContentKey key = keys.get(extent.getKey());
+      if (placed == null || key == null || !plausible(extent, reply)) {
+        throw new SkerryException(
+            ErrorCode.INTERNAL,
+            path.toString(),
+            path + ": the server sent an extent that cannot be read, chunk " + chunk);
+      }
+      extents.put(
+          extent.getOffset(),
+          new PlacedExtent(
+              extent.getOffset(),
+              extent.getLength(),
+              extent.getChunkOffset(),
+              extent.getChunkLength(),
+              placed,
+              key,
+              reply.getBlockBytes()));
+      end = Math.max(end, extent.getOffset() + extent.getLength());
+    }
+    long to = reply.getMoreExtents() ? end : Math.max(end, reply.getAttributes().getSize());
+    List<ChunkId> inOrder =
+        reply.getGrantsList().stream().map(grant -> id(grant.getChunk())).toList();
+    return new ExtentPage(
+        from, to, extents, ElapsedTime.nanos(), inOrder, reply.getChunksProof(), reply.getLayout());
+  }
+
+  private static CodedPlaces places(CodedChunk coded, Map<ChunkId, PlacedChunk> chunks) {
+    Coding coding = new Coding(coded.getData(), coded.getParity());
+    ChunkId first = id(coded.getFirst());
+    List<PlacedChunk> fragments = new ArrayList<>(coding.fragments());
+    for (int i = 0; i < coding.fragments(); i++) {
+      ChunkId id = new ChunkId(first.high(), first.low() + i);
+      fragments.add(chunks.getOrDefault(id, PlacedChunk.nowhere(id)));
+    }
+    return new CodedPlaces(coding, fragments);
+  }
+
+  private static ChunkId id(io.skerry.proto.rpc.ChunkId chunk) {
+    return new ChunkId(chunk.getHigh(), chunk.getLow());
+  }
+
+  /// The same with fresh grants, as far as the chunks are still there.
+  public ExtentPage with(HoldChunksReply reply) {
+    Map<ChunkId, PlacedChunk> fresh = new HashMap<>();
+    PlacedChunk.of(reply.getGrantsList(), reply.getNodesList())
+        .forEach(placed -> fresh.put(placed.chunk(), placed));
+    NavigableMap<Long, PlacedExtent> renewed = new TreeMap<>();
+    extents.forEach((offset, extent) -> renewed.put(offset, extent.in(fresh)));
+    return new ExtentPage(from, to, renewed, ElapsedTime.nanos(), chunks, proof, layout);
+  }
+
+  /// The same with grants that are not to be used any more.
+  ExtentPage expired() {
+    long longAgo = ElapsedTime.nanos() - TimeUnit.DAYS.toNanos(1);
+    return new ExtentPage(from, to, extents, longAgo, chunks, proof, layout);
+  }
+
+  private static boolean plausible(Extent extent, OpenFileReply reply) {
+    return reply.getBlockBytes() > 0
+        && extent.getOffset() >= 0
+        && extent.getLength() > 0
+        && extent.getChunkOffset() >= 0
+        && (long) extent.getChunkOffset() + extent.getLength() <= extent.getChunkLength();
+  }
+
+  /// Whether the byte lies in the stretch.
+  public boolean reaches(long position) {
+    return from <= position && position < to;
+  }
+
+  /// Whether the byte can be read with what is here. Holes and bytes that came along need no grant.
+  public boolean covers(long position) {
+    if (!reaches(position)) {
+      return false;
+    }
+    boolean stored = at(position).filter(run -> run.placed().inline().isEmpty()).isPresent();
+    return stored ? readable(grantedAtNanos) : PlacedChunk.usable(grantedAtNanos);
+  }
+
+  /// Whether it has later grants for a range than that has.
+  public boolean newerThan(FileRange range) {
+    long used = range.run().placed().grantedAtNanos();
+    return covers(range.position())
+        && at(range.position()).filter(run -> run.placed().grantedAtNanos() - used > 0).isPresent();
+  }
+
+  /// Whether a read may still be begun with grants of that time.
+  public static boolean readable(long grantedAtNanos) {
+    return ElapsedTime.nanos() - grantedAtNanos < READABLE_NANOS;
+  }
+
+  /// The extent over this byte; empty in a hole.
+  Optional<PlacedExtent> at(long position) {
+    Map.Entry<Long, PlacedExtent> floor = extents.floorEntry(position);
+    return Optional.ofNullable(floor)
+        .map(Map.Entry::getValue)
+        .filter(extent -> position < extent.offset() + extent.length());
+  }
+
+  /// Where the hole that begins here ends.
+  long holeEnd(long position) {
+    Long next = extents.higherKey(position);
+    return next == null ? to : next;
+  }
+
+  /// Where the bytes from a position on lie, as far as that is one place and before an end.
+  public ContentLocation location(long position, long end) {
+    Optional<PlacedExtent> extent = at(position);
+    long to = extent.isPresent() ? placeEnd(extent.get(), position) : holeEnd(position);
+    List<Holder> nodes = extent.isPresent() ? holders(extent.get(), position) : List.of();
+    return new ContentLocation(position, Math.min(to, end) - position, nodes, extent.isEmpty());
+  }
+
+  private static long placeEnd(PlacedExtent extent, long at) {
+    return Math.min(extent.offset() + extent.length(), FileRange.fragmentEnd(extent, at));
+  }
+
+  private static List<Holder> holders(PlacedExtent extent, long at) {
+    return new FileRange(at, 1, Optional.of(extent))
+        .request().members().stream()
+            .map(member -> new Holder(member.name(), member.address(), member.site()))
+            .toList();
+  }
+}

@@ -1,0 +1,62 @@
+package io.skerry.client.internal.lock;
+
+import io.skerry.client.FileLock;
+import io.skerry.client.FileLocks;
+import io.skerry.client.LockSpec;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.lock.OpenLocks.Before;
+import java.util.function.Supplier;
+
+/// A lock acquired through an open file.
+final class GrantedLock implements FileLock {
+  private final FileLocks locks;
+  private final Supplier<String> path;
+  private final LockSpec spec;
+  private final long fence;
+  private final Before before;
+  private boolean closed;
+
+  GrantedLock(FileLocks locks, Supplier<String> path, LockSpec spec, long fence, Before before) {
+    this.locks = locks;
+    this.path = path;
+    this.spec = spec;
+    this.fence = fence;
+    this.before = before;
+  }
+
+  @Override
+  public LockSpec spec() {
+    return spec;
+  }
+
+  @Override
+  public long fence() {
+    return fence;
+  }
+
+  @Override
+  public synchronized boolean isValid() {
+    if (closed) {
+      return false;
+    }
+    try {
+      locks.require(path.get());
+      return true;
+    } catch (SkerryException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public synchronized void close() throws SkerryException {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      before.run();
+    } finally {
+      locks.release(path.get(), spec);
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package io.skerry.client.internal.namespace;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.AccessLists;
+import io.skerry.client.AclEntry;
+import io.skerry.client.FileAttributes;
+import io.skerry.client.Links;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.AclTag;
+import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.GetAclReply;
+import io.skerry.proto.rpc.GetAclRequest;
+import io.skerry.proto.rpc.GetExtendedAttributeRequest;
+import io.skerry.proto.rpc.ListExtendedAttributesRequest;
+import io.skerry.proto.rpc.RemoveExtendedAttributeRequest;
+import io.skerry.proto.rpc.SetAclRequest;
+import io.skerry.proto.rpc.SetExtendedAttributeRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Extended attributes and access control lists of paths.
+public final class AttributeCalls implements FileAttributes {
+  /// Names on the wire are those of {@link AclEntry.Tag} behind this.
+  private static final String ON_WIRE = "ACL_";
+
+  private final MetadataCalls calls;
+
+  public AttributeCalls(MetadataCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public List<String> list(String path) throws SkerryException {
+    RemotePath parsed = parse(path);
+    return List.copyOf(
+        calls
+            .query(
+                parsed,
+                Cacheable.ATTRIBUTE_NAMES,
+                ListExtendedAttributesRequest.newBuilder()
+                    .setFile(parsed.reference(Links.FOLLOW))
+                    .build())
+            .getNamesList());
+  }
+
+  @Override
+  public byte[] get(String path, String name) throws SkerryException {
+    RemotePath parsed = parse(path);
+    return calls
+        .query(
+            parsed,
+            Cacheable.ATTRIBUTE,
+            GetExtendedAttributeRequest.newBuilder()
+                .setFile(parsed.reference(Links.FOLLOW))
+                .setName(name)
+                .build())
+        .getValue()
+        .toByteArray();
+  }
+
+  @Override
+  public void set(String path, String name, byte[] value, Existing existing)
+      throws SkerryException {
+    RemotePath parsed = parse(path);
+    ByteString bytes = ByteString.copyFrom(value);
+    calls.mutate(
+        parsed,
+        AttributeServiceGrpc.getSetExtendedAttributeMethod(),
+        id ->
+            SetExtendedAttributeRequest.newBuilder()
+                .setId(id)
+                .setFile(parsed.reference(Links.FOLLOW))
+                .setName(name)
+                .setValue(bytes)
+                .setCreate(existing == Existing.MUST_NOT_EXIST)
+                .setReplace(existing == Existing.MUST_EXIST)
+                .build());
+  }
+
+  @Override
+  public void remove(String path, String name) throws SkerryException {
+    RemotePath parsed = parse(path);
+    calls.mutate(
+        parsed,
+        AttributeServiceGrpc.getRemoveExtendedAttributeMethod(),
+        id ->
+            RemoveExtendedAttributeRequest.newBuilder()
+                .setId(id)
+                .setFile(parsed.reference(Links.FOLLOW))
+                .setName(name)
+                .build());
+  }
+
+  @Override
+  public AccessLists acl(String path) throws SkerryException {
+    RemotePath parsed = parse(path);
+    GetAclReply reply =
+        calls.queryPresent(
+            parsed,
+            Cacheable.ACL,
+            GetAclRequest.newBuilder().setFile(parsed.reference(Links.FOLLOW)).build());
+    return new AccessLists(
+        StatusTranslation.status(parsed, reply.getAttributes()),
+        entries(parsed, reply.getAccessList()),
+        entries(parsed, reply.getDefaultsList()));
+  }
+
+  private static List<AclEntry> entries(
+      RemotePath path, List<io.skerry.proto.rpc.AclEntry> messages) throws SkerryException {
+    List<AclEntry> entries = new ArrayList<>(messages.size());
+    for (io.skerry.proto.rpc.AclEntry message : messages) {
+      entries.add(
+          new AclEntry(tag(path, message.getTag()), message.getName(), message.getRights()));
+    }
+    return entries;
+  }
+
+  private static AclEntry.Tag tag(RemotePath path, AclTag tag) throws SkerryException {
+    for (AclEntry.Tag known : AclEntry.Tag.values()) {
+      if (tag.name().equals(ON_WIRE + known.name())) {
+        return known;
+      }
+    }
+    throw new SkerryException(
+        ErrorCode.NOT_SUPPORTED,
+        path.toString(),
+        path + ": its ACL has entries that this version does not know");
+  }
+
+  @Override
+  public void setAcl(String path, List<AclEntry> entries) throws SkerryException {
+    setAcl(parse(path), /* byDefault= */ false, entries);
+  }
+
+  private void setAcl(RemotePath path, boolean byDefault, List<AclEntry> entries)
+      throws SkerryException {
+    SetAclRequest.Builder request =
+        SetAclRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).setByDefault(byDefault);
+    for (AclEntry entry : entries) {
+      request.addEntries(
+          io.skerry.proto.rpc.AclEntry.newBuilder()
+              .setTag(AclTag.valueOf(ON_WIRE + entry.tag().name()))
+              .setName(entry.name())
+              .setRights(entry.rights()));
+    }
+    calls.mutate(path, AttributeServiceGrpc.getSetAclMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException {
+    setAcl(parse(path), /* byDefault= */ true, entries);
+  }
+
+  private static RemotePath parse(String path) throws SkerryException {
+    RemotePath parsed = RemotePath.parse(path);
+    if (parsed.isTop()) {
+      throw new SkerryException(
+          ErrorCode.NOT_SUPPORTED, path, path + ": the list of namespaces has no attributes");
+    }
+    return parsed;
+  }
+}

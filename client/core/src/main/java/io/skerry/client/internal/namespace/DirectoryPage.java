@@ -1,0 +1,42 @@
+package io.skerry.client.internal.namespace;
+
+import io.skerry.client.ContentLocation;
+import io.skerry.client.FileStatus;
+import io.skerry.client.Links;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.Entry;
+import io.skerry.proto.rpc.ListReply;
+import io.skerry.proto.rpc.ListRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// One page of a directory.
+///
+/// @param last name to continue after
+/// @param locations of contents, by name, as far as they were asked for and told
+public record DirectoryPage(
+    List<FileStatus> entries,
+    boolean more,
+    String last,
+    Map<String, List<ContentLocation>> locations) {
+  public DirectoryPage(List<FileStatus> entries, boolean more, String last) {
+    this(entries, more, last, Map.of());
+  }
+
+  public static ListRequest.Builder request(RemotePath directory, String after) {
+    return ListRequest.newBuilder().setDirectory(directory.reference(Links.FOLLOW)).setAfter(after);
+  }
+
+  public static DirectoryPage of(RemotePath directory, String after, ListReply reply) {
+    List<FileStatus> entries = new ArrayList<>(reply.getEntriesCount());
+    String prefix = directory + "/";
+    String last = after;
+    for (Entry entry : reply.getEntriesList()) {
+      last = entry.getName();
+      entries.add(StatusTranslation.status(prefix.concat(last), last, entry.getAttributes()));
+    }
+    return new DirectoryPage(
+        entries, reply.getMore() && !entries.isEmpty(), last, ListedLocations.of(reply));
+  }
+}

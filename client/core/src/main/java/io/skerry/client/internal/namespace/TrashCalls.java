@@ -1,0 +1,180 @@
+package io.skerry.client.internal.namespace;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.Trash;
+import io.skerry.client.TrashedFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.path.CheckedPaths;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.EmptyTrashRequest;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.ListTrashReply;
+import io.skerry.proto.rpc.ListTrashRequest;
+import io.skerry.proto.rpc.RestoreTrashRequest;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.TrashEntry;
+import io.skerry.proto.rpc.TrashServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+
+/// Calls about what was removed.
+public final class TrashCalls implements Trash {
+  /// Things that one call lists or removes for good.
+  private static final int PAGE = 1_000;
+
+  private final MetadataCalls calls;
+
+  public TrashCalls(MetadataCalls calls) {
+    this.calls = calls;
+  }
+
+  @Override
+  public Iterable<TrashedFile> list(String path) throws SkerryException {
+    RemotePath below = CheckedPaths.settable(path);
+    Page first = page(below, 0);
+    return () -> new Things(below, first);
+  }
+
+  /// @param before `next` of the page before; 0 for the first
+  private Page page(RemotePath below, long before) throws SkerryException {
+    ListTrashReply reply =
+        calls.query(
+            below,
+            TrashServiceGrpc.getListTrashMethod(),
+            ListTrashRequest.newBuilder()
+                .setNamespace(below.namespace())
+                .addAllNames(below.names())
+                .setBefore(before)
+                .setLimit(PAGE)
+                .build());
+    List<TrashedFile> files = new ArrayList<>(reply.getEntriesCount());
+    reply.getEntriesList().forEach(entry -> files.add(file(below.namespace(), entry)));
+    return new Page(files, reply.getNext());
+  }
+
+  private static TrashedFile file(String namespace, TrashEntry entry) {
+    // Of a directory that is gone for good nobody knows the path.
+    String known = entry.getPath().startsWith("/") ? entry.getPath() : "/?/" + entry.getPath();
+    List<String> names = Arrays.stream(known.split("/")).filter(name -> !name.isEmpty()).toList();
+    RemotePath path = new RemotePath(namespace, names);
+    return new TrashedFile(
+        namespace,
+        entry.getNumber(),
+        path.toString(),
+        StatusTranslation.status(path, entry.getAttributes()),
+        StatusTranslation.instant(entry.getRemovedNanos()),
+        entry.getRemovedBy(),
+        entry.getParent(),
+        entry.getInPlace());
+  }
+
+  @Override
+  public FileStatus restore(TrashedFile file) throws SkerryException {
+    return restore(file, Optional.empty());
+  }
+
+  /// @param target empty: the old name
+  private FileStatus restore(TrashedFile file, Optional<RemotePath> target) throws SkerryException {
+    RemotePath path = target.isPresent() ? target.get() : RemotePath.parse(file.path());
+    if (!path.namespace().equals(file.namespace())) {
+      throw SkerryException.of(ErrorCode.CROSS_NAMESPACE, path.toString());
+    }
+    FileRef reference =
+        target.isPresent()
+            ? path.reference()
+            : FileRef.newBuilder().setNamespace(file.namespace()).build();
+    StatReply reply =
+        calls.mutate(
+            new RemotePath(file.namespace(), List.of()),
+            path::toString,
+            TrashServiceGrpc.getRestoreTrashMethod(),
+            id ->
+                RestoreTrashRequest.newBuilder()
+                    .setId(id)
+                    .setNamespace(file.namespace())
+                    .setNumber(file.number())
+                    .setTarget(reference)
+                    .build());
+    return StatusTranslation.status(path, reply.getAttributes());
+  }
+
+  @Override
+  public FileStatus restore(TrashedFile file, String target) throws SkerryException {
+    return restore(file, Optional.of(CheckedPaths.changeable(target)));
+  }
+
+  @Override
+  public long empty(String namespace, List<TrashedFile> files) throws SkerryException {
+    // The oldest first: with its directory gone, nobody could say any more whose something is.
+    List<Long> numbers = new ArrayList<>(files.stream().map(TrashedFile::number).sorted().toList());
+    long went = 0;
+    for (int i = 0; i < numbers.size(); i += PAGE) {
+      int end = Math.min(numbers.size(), i + PAGE);
+      went += purge(namespace, numbers.subList(i, end));
+    }
+    return went;
+  }
+
+  /// Walks the pages; holds one at a time.
+  private final class Things implements Iterator<TrashedFile> {
+    private final RemotePath below;
+    private Page page;
+    private int position;
+
+    private Things(RemotePath below, Page first) {
+      this.below = below;
+      this.page = first;
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (position >= page.files().size() && page.next() != 0) {
+        try {
+          page = page(below, page.next());
+        } catch (SkerryException e) {
+          throw new UncheckedIOException(e);
+        }
+        position = 0;
+      }
+      return position < page.files().size();
+    }
+
+    @Override
+    public TrashedFile next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      return page.files().get(position++);
+    }
+  }
+
+  /// Some of what is in the trash.
+  ///
+  /// @param next where to go on; 0 at the end
+  private record Page(List<TrashedFile> files, long next) {
+    Page {
+      files = List.copyOf(files);
+    }
+  }
+
+  /// @param numbers at most {@link #PAGE}
+  private int purge(String namespace, List<Long> numbers) throws SkerryException {
+    return calls
+        .mutate(
+            new RemotePath(namespace, List.of()),
+            TrashServiceGrpc.getEmptyTrashMethod(),
+            id ->
+                EmptyTrashRequest.newBuilder()
+                    .setId(id)
+                    .setNamespace(namespace)
+                    .addAllNumbers(numbers)
+                    .build())
+        .getEmptied();
+  }
+}

@@ -1,0 +1,27 @@
+package io.skerry.client.internal.path;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Parses the paths of calls that do not apply to the list of namespaces, or to their roots.
+public final class CheckedPaths {
+  private CheckedPaths() {}
+
+  public static RemotePath changeable(String path) throws SkerryException {
+    RemotePath parsed = settable(path);
+    if (parsed.isNamespaceRoot()) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT, path, path + ": is the root of a namespace");
+    }
+    return parsed;
+  }
+
+  public static RemotePath settable(String path) throws SkerryException {
+    RemotePath parsed = RemotePath.parse(path);
+    if (parsed.isTop()) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT, path, path + ": a path begins with /namespace");
+    }
+    return parsed;
+  }
+}

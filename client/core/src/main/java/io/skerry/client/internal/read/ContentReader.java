@@ -1,0 +1,400 @@
+package io.skerry.client.internal.read;
+
+import io.grpc.Deadline;
+import io.skerry.client.ContentLocation;
+import io.skerry.client.FileStatus;
+import io.skerry.client.ReadRange;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.crypto.UnreadableBlockException;
+import io.skerry.client.internal.layout.ExtentPage;
+import io.skerry.client.internal.layout.ExtentPages;
+import io.skerry.client.internal.layout.FileRange;
+import io.skerry.client.internal.layout.WantedPage;
+import io.skerry.client.internal.namespace.StatusTranslation;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.path.StartInode;
+import io.skerry.client.internal.time.Pause;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/// Reads one version of a file, from any position and from any thread.
+public final class ContentReader {
+  private final DataContext context;
+  private final RemotePath path;
+  private final FileStatus status;
+  private final ReadHold hold;
+  private final ExtentPages pages = new ExtentPages();
+  private final ReadStreak streak = new ReadStreak();
+
+  /// What threads wait for, so that closing ends their waiting; and whether their stream is closed.
+  private final Map<RangeFetch, BooleanSupplier> awaited = new ConcurrentHashMap<>();
+
+  private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean renewalWaits = new AtomicBoolean();
+
+  /// The beginnings of pages for which a call to hold their chunks waits or is under way.
+  private final Set<Long> beingHeld = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean closed;
+
+  /// Opens a file in one round trip, which returns attributes, extents, keys and capabilities.
+  public static ContentReader open(DataContext context, RemotePath path) throws SkerryException {
+    return of(context, path, context.calls().open(path), 0, /* held= */ false);
+  }
+
+  /// The same, the service holding the file from this moment even if its last name goes.
+  ///
+  /// @param position of the bytes that will be read first
+  public static ContentReader openHeld(
+      DataContext context, RemotePath path, long position, int length) throws SkerryException {
+    OpenFileReply reply = context.calls().openHeld(path, WantedPage.over(position, length));
+    return of(context, path, reply, position, /* held= */ true);
+  }
+
+  /// @param from where the extents begin that were asked for with the open
+  /// @param held whether the service holds the file already
+  public static ContentReader of(
+      DataContext context, RemotePath path, OpenFileReply reply, long from, boolean held)
+      throws SkerryException {
+    FileStatus status = StatusTranslation.status(path, reply.getAttributes());
+    if (status.type() == FileType.DIRECTORY) {
+      throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path.toString());
+    }
+    ContentReader reader = new ContentReader(context, path, status, reply);
+    reader.pages.keep(ExtentPage.of(path, reply, from));
+    context.open().add(reader.hold, reply.getHoldMillis(), held);
+    return reader;
+  }
+
+  private ContentReader(
+      DataContext context, RemotePath path, FileStatus status, OpenFileReply opened) {
+    this.context = context;
+    this.path = path;
+    this.status = status;
+    this.hold = new ReadHold(context, path, status, opened, this::told);
+  }
+
+  public FileStatus status() {
+    return status;
+  }
+
+  /// Leads to the file while it is open here, whatever becomes of its names.
+  public RemotePath byNumber() {
+    return path.from(new StartInode(status.inode(), hold.handle()));
+  }
+
+  DataContext context() {
+    return context;
+  }
+
+  /// Reads up to length bytes.
+  ///
+  /// @return bytes read, -1 at the end of the file
+  public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
+    usable();
+    if (length == 0) {
+      return 0;
+    }
+    if (position >= status.size()) {
+      return -1;
+    }
+    int wanted = (int) Math.min(length, status.size() - position);
+    try (RangeQueue queue = new RangeQueue(this, streak)) {
+      queue.add(position, ByteBuffer.wrap(bytes, offset, wanted));
+      queue.awaitAll();
+    }
+    return wanted;
+  }
+
+  /// Fills all targets, or moves the position of none.
+  public void read(List<ReadRange> ranges) throws SkerryException {
+    usable();
+    for (ReadRange range : ranges) {
+      if (range.position() > status.size() - range.target().remaining()) {
+        String why = ": the range at " + range.position() + " ends behind byte " + status.size();
+        throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + why);
+      }
+    }
+    try (RangeQueue queue = new RangeQueue(this, streak)) {
+      for (ReadRange range : ranges) {
+        queue.add(range.position(), range.target());
+      }
+      queue.awaitAll();
+    }
+    ranges.forEach(range -> range.target().position(range.target().limit()));
+  }
+
+  /// Reads on from there, further ranges being fetched ahead.
+  public ReadCursor stream(long from) {
+    ReadCursor cursor = new ReadCursor(this, from);
+    cursors.add(cursor);
+    return cursor;
+  }
+
+  public boolean streams() {
+    return !cursors.isEmpty();
+  }
+
+  void forget(ReadCursor cursor) {
+    cursors.remove(cursor);
+    awaited.entrySet().stream()
+        .filter(it -> it.getValue().getAsBoolean())
+        .forEach(it -> it.getKey().cancel());
+  }
+
+  /// Where the bytes of a stretch are, as far as the file goes.
+  public List<ContentLocation> locations(long position, long length) throws SkerryException {
+    usable();
+    long end = position + Math.min(length, Math.max(0, status.size() - position));
+    List<ContentLocation> locations = new ArrayList<>();
+    long at = position;
+    while (at < end) {
+      ContentLocation next = page(at).location(at, end);
+      locations.add(next);
+      at += next.length();
+    }
+    return locations;
+  }
+
+  /// How many bytes from a position within the file on can be read with one page of extents.
+  public long onePage(long position) throws SkerryException {
+    return page(position).to() - position;
+  }
+
+  /// What is at this position, at most the wanted bytes.
+  FileRange plan(long position, long wanted) throws SkerryException {
+    return FileRange.plan(page(position), position, wanted);
+  }
+
+  private RangeFetch start(long position, long wanted) throws SkerryException {
+    return RangeFetch.start(plan(position, wanted), context);
+  }
+
+  /// Waits for a range. When every copy failed, asks the metadata service for fresh locations and
+  /// grants of the same version until the call's deadline.
+  PlainRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
+    Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    Pause pause = new Pause();
+    RangeFetch fetch = first;
+    FileRange range = first.range();
+    try {
+      while (true) {
+        Optional<PlainRange> plain = waited(fetch, streamClosed);
+        if (plain.isPresent()) {
+          context.calls().requireLocks(path, status.inode());
+          return plain.get();
+        }
+        // On a slow line the grants may have expired before the other copies had their turn.
+        boolean outlived =
+            fetch == first && !ExtentPage.readable(range.run().placed().grantedAtNanos());
+        if (deadline.isExpired() && !outlived) {
+          throw hold.gone() ? changed() : fetch.unreadable(path); // old chunks may be collected
+        }
+        if (!placedAnew(fetch.range())) {
+          pause.take(deadline);
+          forget(range.position());
+        }
+        fetch = start(range.position(), range.length());
+        if (fetch.range().length() != range.length()) {
+          return joined(fetch, range, streamClosed); // the same bytes lie in other chunks now
+        }
+      }
+    } catch (InterruptedException e) {
+      fetch.cancel();
+      Thread.currentThread().interrupt();
+      throw new SkerryException(
+          ErrorCode.UNAVAILABLE, path.toString(), path + ": interrupted while reading", e);
+    }
+  }
+
+  /// @param first begins the range and is shorter
+  private PlainRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
+      throws SkerryException {
+    byte[] bytes = new byte[range.length()];
+    RangeFetch fetch = first;
+    int done = 0;
+    while (true) {
+      PlainRange part = await(fetch, streamClosed);
+      part.copy(0, bytes, done, part.length());
+      done += part.length();
+      part.release(context.ranges());
+      if (done == bytes.length) {
+        return PlainRange.of(bytes, 0, done);
+      }
+      fetch = start(range.position() + done, bytes.length - done);
+    }
+  }
+
+  private Optional<PlainRange> waited(RangeFetch fetch, BooleanSupplier streamClosed)
+      throws SkerryException, InterruptedException {
+    awaited.put(fetch, streamClosed);
+    try {
+      if (closed || streamClosed.getAsBoolean()) {
+        fetch.cancel();
+      }
+      Optional<PlainRange> plain = fetch.plain();
+      if (closed || streamClosed.getAsBoolean()) {
+        throw closedFile();
+      }
+      return plain;
+    } catch (UnreadableBlockException e) {
+      fetch.cancel();
+      throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
+    } finally {
+      awaited.remove(fetch);
+    }
+  }
+
+  private synchronized ExtentPage page(long position) throws SkerryException {
+    Optional<ExtentPage> kept = pages.first(page -> page.covers(position));
+    if (kept.isPresent()) {
+      return kept.get();
+    }
+    // One whose grants are old is loaded again as it was, lest others push its beginning out.
+    Optional<ExtentPage> old = pages.first(page -> page.reaches(position));
+    if (old.isPresent()) {
+      ExtentPage again = load(old.get().from(), ExtentPages.wantedAgain(old.get()));
+      pages.keep(again);
+      if (again.reaches(position)) {
+        return again;
+      }
+    }
+    ExtentPage loaded = load(position, pages.wantedAt(position));
+    pages.keep(loaded);
+    return loaded;
+  }
+
+  private ExtentPage load(long position, int extents) throws SkerryException {
+    OpenFileReply reply;
+    try {
+      reply = hold.load(new WantedPage(position, extents));
+    } catch (SkerryException e) {
+      if (hold.gone()) {
+        return loadGone(position);
+      }
+      throw e.errorCode() == ErrorCode.VERSION_CONFLICT ? changed() : e;
+    }
+    ExtentPage page = ExtentPage.of(path, reply, position);
+    if (!page.covers(position)) {
+      throw new SkerryException(
+          ErrorCode.INTERNAL, path.toString(), path + ": the server left out byte " + position);
+    }
+    return page;
+  }
+
+  /// The version is gone: what was loaded of it can be read as long as its chunks are kept.
+  private ExtentPage loadGone(long position) throws SkerryException {
+    return renewed(pages.first(page -> page.reaches(position)).orElseThrow(this::changed));
+  }
+
+  private ExtentPage renewed(ExtentPage page) throws SkerryException {
+    try {
+      return hold.renewed(page);
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      SkerryException changed = changed();
+      changed.addSuppressed(e);
+      throw changed;
+    }
+  }
+
+  /// Holding chunks cannot wait. Asking where they lie now can, and may be due for every open file.
+  private void told() {
+    if (hold.gone()) {
+      lapsing().forEach(this::holdChunks);
+    } else if (!renewalWaits.getAndSet(true)) {
+      context
+          .open()
+          .later(
+              () -> {
+                renewalWaits.set(false);
+                lapsing().forEach(this::keep);
+              });
+    }
+  }
+
+  private synchronized List<ExtentPage> lapsing() {
+    return pages.all(page -> !closed && hold.lapses(page));
+  }
+
+  private void holdChunks(ExtentPage page) {
+    if (beingHeld.add(page.from())) {
+      Runnable call =
+          () -> {
+            try {
+              keep(page);
+            } finally {
+              beingHeld.remove(page.from());
+            }
+          };
+      context.open().holdChunks(hold, call);
+    }
+  }
+
+  /// States again, while the version is gone, that its chunks are read. Of a version that is still
+  /// there and lies in other chunks now these are asked for.
+  private void keep(ExtentPage page) {
+    if (closed) {
+      return;
+    }
+    try {
+      ExtentPage renewed = hold.renewed(page);
+      synchronized (this) {
+        pages.replace(page, renewed);
+      }
+    } catch (SkerryException e) {
+      // It is stated again soon; a read that fails meanwhile says why.
+    }
+  }
+
+  /// Of the ranges that were fetched ahead and have failed together, the first asks for all.
+  private synchronized boolean placedAnew(FileRange range) {
+    return pages.first(page -> page.newerThan(range)).isPresent();
+  }
+
+  /// The next read asks for fresh locations and grants.
+  private synchronized void forget(long position) {
+    pages.expire(position);
+  }
+
+  private SkerryException changed() {
+    return new SkerryException(
+        ErrorCode.VERSION_CONFLICT,
+        path.toString(),
+        path + ": was changed by another writer while it was read; open it again");
+  }
+
+  void usable() throws SkerryException {
+    if (closed) {
+      throw closedFile();
+    }
+  }
+
+  SkerryException closedFile() {
+    return new SkerryException(
+        ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
+  }
+
+  /// Ends reads that are under way.
+  public void close() {
+    closed = true;
+    context.open().forget(hold);
+    awaited.keySet().forEach(RangeFetch::cancel);
+    cursors.forEach(ReadCursor::close); // what they have fetched counts against others' memory
+  }
+}

@@ -1,0 +1,322 @@
+package io.skerry.client.internal.read;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.blockcache.BlockCache;
+import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.crypto.ChunkCipher;
+import io.skerry.client.internal.crypto.InlineBlocks;
+import io.skerry.client.internal.crypto.PlainBlocks;
+import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.crypto.UnreadableBlockException;
+import io.skerry.client.internal.layout.BlockRequest;
+import io.skerry.client.internal.layout.ChunkMember;
+import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.FileRange;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.storage.DoubtReport;
+import io.skerry.client.internal.storage.JointRead;
+import io.skerry.client.internal.storage.ReadAttempt;
+import io.skerry.client.internal.storage.ReadRace;
+import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SealedLayout;
+import io.skerry.transport.marshal.ArrayPool;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMethods;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// One range of a file on its way here, from whichever member sends the blocks that were sealed.
+public final class RangeFetch {
+  private static final BlockRequest NOBODY = new BlockRequest(List.of(), 0, 0, 0);
+
+  private final FileRange range;
+  private final StorageNodes nodes;
+  private final ArrayPool arrays;
+  private final BlockRequest request;
+
+  /// For what storage nodes send; empty if there is none, or they are not asked.
+  private final Optional<BlockCache> cache;
+
+  private final Optional<BlockMemory> memory;
+
+  /// From one of them.
+  private final List<BlockRun> kept;
+
+  private final boolean inMemory;
+
+  /// The call that brings its blocks together with those of other ranges.
+  private final Optional<JointRead> joint;
+
+  private final List<String> failures = new ArrayList<>();
+  private volatile ReadRace race;
+  private volatile boolean cancelled;
+
+  /// Where the reader wants the bytes, if he has said so.
+  private Optional<PlainRange> target = Optional.empty();
+
+  private RangeFetch(
+      FileRange range,
+      DataContext context,
+      Optional<BlockMemory> memory,
+      Optional<JointRead> joint) {
+    this.range = range;
+    this.joint = joint;
+    this.nodes = context.nodes();
+    this.arrays = context.ranges();
+    boolean stored = range.extent().isPresent() && range.run().placed().inline().isEmpty();
+    this.cache = stored ? context.kept() : Optional.empty();
+    this.memory = stored ? memory : Optional.empty();
+    this.request = range.extent().isPresent() ? range.request() : NOBODY;
+    Optional<List<BlockRun>> remembered =
+        this.memory.flatMap(it -> it.read(range, request.firstBlock()));
+    this.inMemory = remembered.isPresent();
+    this.kept =
+        remembered
+            .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
+            .orElse(List.of());
+    this.race = ReadRace.start(kept.isEmpty() && joint.isEmpty() ? request : NOBODY, nodes);
+  }
+
+  private BlockCache.Place place() {
+    PlacedExtent run = range.run();
+    return new BlockCache.Place(
+        run.placed().chunk(), range.firstBlock(), range.blocks(), run.blockBytes());
+  }
+
+  /// Sends the request; nothing waits here.
+  public static RangeFetch start(FileRange range, DataContext context) {
+    return start(range, context, Optional.empty());
+  }
+
+  /// The same for blocks that may be in memory, and are kept there.
+  static RangeFetch start(FileRange range, DataContext context, Optional<BlockMemory> memory) {
+    return new RangeFetch(range, context, memory, Optional.empty());
+  }
+
+  /// One of the ranges of a call that is under way, in a client that keeps no blocks on its disk.
+  /// Cancelling one of them ends the call.
+  static RangeFetch within(JointRead joint, FileRange range, DataContext context) {
+    return new RangeFetch(range, context, Optional.empty(), Optional.of(joint));
+  }
+
+  /// Spares a copy where the range is made of whole blocks. Whatever comes of it, the bytes that
+  /// are there now are lost.
+  void into(byte[] bytes, int offset) {
+    target = Optional.of(PlainRange.inPlace(bytes, offset, range.length()));
+  }
+
+  FileRange range() {
+    return range;
+  }
+
+  /// Waits for the plaintext, trying every member.
+  ///
+  /// @return empty when no member could give it: see {@link #failures}
+  public Optional<PlainRange> plain() throws UnreadableBlockException, InterruptedException {
+    if (range.extent().isEmpty()) {
+      return Optional.of(PlainRange.zeros(range.length()));
+    }
+    Optional<InlineBlocks> inline = range.run().placed().inline();
+    if (inline.isPresent()) {
+      return open(inline.get());
+    }
+    if (joint.isPresent()) {
+      return ofJoint(joint.get());
+    }
+    if (!kept.isEmpty()) {
+      Optional<PlainRange> plain = open(kept);
+      if (plain.isPresent()) {
+        return plain;
+      }
+      cache.ifPresent(it -> it.forget(range.run().placed().chunk()));
+      askNodes();
+    }
+    return range.run().placed().coded().isPresent() ? ofFragments() : ofMembers();
+  }
+
+  private Optional<PlainRange> ofJoint(JointRead call)
+      throws UnreadableBlockException, InterruptedException {
+    Optional<ChunkMember> sender = call.sender();
+    if (sender.isEmpty()) {
+      failures.addAll(call.failures());
+      return Optional.empty();
+    }
+    Optional<List<BlockRun>> frames = call.take(range);
+    Optional<PlainRange> plain =
+        frames.isPresent() ? opened(frames.get(), sender.get()) : Optional.empty();
+    if (plain.isPresent()) {
+      return plain;
+    }
+    call.giveUp();
+    askNodes();
+    return ofMembers();
+  }
+
+  /// What was to be had otherwise is of no use.
+  private void askNodes() {
+    race = ReadRace.start(request, nodes);
+    if (cancelled) {
+      race.cancel();
+    }
+  }
+
+  /// Of a fragment that is slow or cannot be read the bytes are made of others.
+  private Optional<PlainRange> ofFragments() throws UnreadableBlockException, InterruptedException {
+    long since = System.nanoTime();
+    Optional<PlainRange> plain = opened(race.nextUnlessSlow(since));
+    if (plain.isPresent() || race.cancelled()) {
+      return plain;
+    }
+    plain = recovered();
+    if (plain.isPresent()) {
+      return plain;
+    }
+    boolean overtaken = race.decided();
+    plain = ofMembers();
+    return plain.isEmpty() && overtaken ? recovered() : plain;
+  }
+
+  private Optional<PlainRange> recovered() throws UnreadableBlockException, InterruptedException {
+    Optional<PlainRange> plain =
+        new FragmentRecovery(range, race, nodes, failures).read(made -> open(List.of(made)));
+    if (plain.isPresent()) {
+      race.won();
+    }
+    return plain;
+  }
+
+  private Optional<PlainRange> ofMembers() throws UnreadableBlockException, InterruptedException {
+    long since = System.nanoTime();
+    for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
+      Optional<PlainRange> plain = opened(ended);
+      if (plain.isPresent()) {
+        return plain;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// What a member has sent, if it is what was sealed.
+  private Optional<PlainRange> opened(Optional<ReadAttempt> ended) throws UnreadableBlockException {
+    if (ended.isPresent()) {
+      ReadAttempt attempt = ended.get();
+      Optional<List<BlockRun>> frames = attempt.frames();
+      if (frames.isEmpty()) {
+        failures.add(attempt.failure());
+      } else {
+        Optional<PlainRange> opened = opened(frames.get(), attempt.member());
+        if (opened.isPresent()) {
+          race.wonBy(attempt);
+          return opened;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<PlainRange> opened(List<BlockRun> frames, ChunkMember sender)
+      throws UnreadableBlockException {
+    Optional<PlainRange> opened = open(frames);
+    if (opened.isEmpty()) {
+      failures.add(sender.name() + ": sent blocks that are damaged");
+      nodes.failed(sender);
+      DoubtReport.send(sender, nodes);
+    } else if (cache.isEmpty()) {
+      frames.forEach(BulkMethods::release);
+    }
+    return opened;
+  }
+
+  /// Opens what came with the answer of the metadata service.
+  private Optional<PlainRange> open(InlineBlocks inline) throws UnreadableBlockException {
+    PlacedExtent run = range.run();
+    ChunkCipher cipher = run.key().cipher(run.placed().chunk());
+    int first = range.firstBlock();
+    Optional<byte[]> plain =
+        inline.open(cipher, run.chunkLength(), run.blockBytes(), first, first + range.blocks());
+    if (plain.isEmpty()) {
+      failures.add("the metadata service sent blocks that are damaged");
+    }
+    return plain.map(bytes -> PlainRange.of(bytes, range.skip(), range.length()));
+  }
+
+  /// Checks and decrypts all blocks; empty when a single one is not right.
+  private Optional<PlainRange> open(List<BlockRun> frames) throws UnreadableBlockException {
+    PlacedExtent run = range.run();
+    ChunkCipher cipher = run.key().cipher(run.placed().chunk());
+    boolean whole = range.skip() == 0 && range.length() == plainBytes(run);
+    PlainRange plain =
+        target
+            .filter(room -> whole)
+            .orElseGet(
+                () -> PlainRange.of(arrays.take(plainBytes(run)), range.skip(), range.length()));
+    PlainBlocks blocks = plain.blocks(cipher);
+    int expected = range.firstBlock();
+    int end = expected + range.blocks();
+    int shift = expected - request.firstBlock();
+    List<ByteBuffer> sealed = new ArrayList<>(range.blocks());
+    for (BlockRun frame : frames) {
+      if (frame.firstBlock() + shift != expected || frame.blocks() > end - expected) {
+        return Optional.empty();
+      }
+      int from = frame.offset();
+      for (int i = 0; i < frame.blocks(); i++) {
+        int bytes = SealedLayout.plainBytes(run.chunkLength(), run.blockBytes(), expected);
+        int size = frame.measured() ? frame.length(i) : bytes + SealedLayout.TAG_BYTES;
+        if (!SealedLayout.possible(size, bytes) || size > frame.offset() + frame.length() - from) {
+          return Optional.empty();
+        }
+        ByteBuffer block = ByteBuffer.wrap(frame.bytes(), from, size);
+        sealed.add(block.duplicate());
+        if (!blocks.add(expected, block, bytes)) {
+          return Optional.empty();
+        }
+        from += size;
+        expected++;
+      }
+    }
+    if (expected != end) {
+      return Optional.empty();
+    }
+    boolean fetched = !frames.equals(kept);
+    if (fetched) {
+      cache.ifPresent(it -> it.keep(place(), sealed));
+    }
+    if (fetched || !inMemory) {
+      memory.ifPresent(it -> it.keep(range, sealed));
+    }
+    return Optional.of(plain);
+  }
+
+  /// Of all blocks of the range.
+  private int plainBytes(PlacedExtent run) {
+    long from = (long) range.firstBlock() * run.blockBytes();
+    long to = from + (long) range.blocks() * run.blockBytes();
+    return (int) (Math.min(to, run.chunkLength()) - from);
+  }
+
+  /// What each member said.
+  public String failures() {
+    return failures.isEmpty() ? "no storage node is known" : String.join("; ", failures);
+  }
+
+  SkerryException unreadable(RemotePath path) {
+    long last = range.position() + range.length() - 1;
+    String bytes = "bytes " + range.position() + " to " + last;
+    return new SkerryException(
+        ErrorCode.UNAVAILABLE,
+        path.toString(),
+        path + ": no copy of " + bytes + " can be read (" + failures() + ')');
+  }
+
+  /// Ends it; whoever waits for it goes away empty.
+  public void cancel() {
+    cancelled = true;
+    race.cancel();
+    joint.ifPresent(JointRead::cancel);
+  }
+}

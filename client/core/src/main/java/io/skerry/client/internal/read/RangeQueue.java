@@ -1,0 +1,65 @@
+package io.skerry.client.internal.read;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.layout.FileRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/// The ranges of one read that names its positions: as many are under way as the client's
+/// parallelism allows, and they are opened in order. For one thread.
+final class RangeQueue implements AutoCloseable {
+  private final ContentReader reader;
+  private final ReadStreak streak;
+  private final Deque<Wanted> underWay = new ArrayDeque<>();
+
+  private record Wanted(RangeFetch fetch, ByteBuffer target) {}
+
+  RangeQueue(ContentReader reader, ReadStreak streak) {
+    this.reader = reader;
+    this.streak = streak;
+  }
+
+  /// Asks for bytes that lie within the file, and waits for earlier ones to make room.
+  ///
+  /// @param target on the heap; its position stays
+  void add(long position, ByteBuffer target) throws SkerryException {
+    Optional<BlockMemory> memory =
+        reader.context().memory().filter(any -> streak.scattered(position, target.remaining()));
+    int planned = 0;
+    while (planned < target.remaining()) {
+      if (underWay.size() >= reader.context().parallelism()) {
+        awaitFirst();
+      }
+      FileRange range = reader.plan(position + planned, target.remaining() - planned);
+      RangeFetch fetch = RangeFetch.start(range, reader.context(), memory);
+      int length = range.length();
+      underWay.add(new Wanted(fetch, target.slice(target.position() + planned, length)));
+      planned += length;
+    }
+  }
+
+  void awaitAll() throws SkerryException {
+    while (!underWay.isEmpty()) {
+      awaitFirst();
+    }
+  }
+
+  private void awaitFirst() throws SkerryException {
+    Wanted first = underWay.remove();
+    ByteBuffer target = first.target();
+    first.fetch().into(target.array(), target.arrayOffset());
+    PlainRange plain = reader.await(first.fetch(), () -> false);
+    plain.copy(0, target.array(), target.arrayOffset(), plain.length());
+    plain.release(reader.context().ranges());
+  }
+
+  /// Gives up what is under way.
+  @Override
+  public void close() {
+    underWay.forEach(wanted -> wanted.fetch().cancel());
+  }
+}

@@ -1,0 +1,287 @@
+package io.skerry.client.internal.read;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.buffer.MemoryBudget;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.layout.FileRange;
+import io.skerry.client.internal.storage.JointRead;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ref.Cleaner;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/// Reads a file from front to back, fetching further ranges ahead while memory allows it.
+public final class ReadCursor extends InputStream {
+  /// What a stream fetches at once that gets no memory; less in a client that has little.
+  private static final int FLOOR_BYTES = 256 << 10;
+
+  private static final int FLOORS_IN_BUDGET = 256;
+
+  /// A block, unless a namespace has others.
+  private static final int PROBE_BYTES = 64 << 10;
+
+  /// A shorter gap is read: who skips little again and again needs ranges fetched ahead.
+  private static final int READ_OVER_BYTES = 256 << 10;
+
+  /// Of one call of a fast stream.
+  private static final int JOINT_RANGES_MAX = 4;
+
+  /// So many times as far a fast stream fetches ahead while memory is plenty: disks, line and
+  /// cipher then have a call each to work on (ADR 0120).
+  private static final int FAR_FACTOR = 3;
+
+  /// For streams that nobody closes.
+  private static final Cleaner CLEANER = Cleaner.create();
+
+  private final ContentReader reader;
+  private final Cleaner.Cleanable cleaning;
+
+  /// Guards itself: closing waits for no read.
+  private final Deque<Ahead> ahead = new ArrayDeque<>();
+
+  /// What the range that is waited for or read took from the memory budget.
+  private final AtomicLong held = new AtomicLong();
+
+  /// Taken beside the ranges: the one that is being opened is there twice, sealed and open.
+  private final AtomicLong opening = new AtomicLong();
+
+  private final ReadPace pace = new ReadPace(System::nanoTime);
+  private final byte[] one = new byte[1];
+  private Optional<PlainRange> current = Optional.empty();
+  private int inCurrent;
+  private long planned;
+  private int depth = 2;
+
+  /// Whether nothing was read since a jump: the reader may want a few bytes only.
+  private boolean jumped;
+
+  private volatile boolean closed;
+
+  /// @param reader closes it, too
+  /// @param from first byte to read
+  ReadCursor(ContentReader reader, long from) {
+    this.reader = reader;
+    this.planned = from;
+    this.jumped = from > 0;
+    this.cleaning =
+        CLEANER.register(this, new Drop(ahead, held, opening, reader.context().budget()));
+  }
+
+  /// A range under way, and what it took from the memory budget.
+  private record Ahead(RangeFetch fetch, long reserved) {}
+
+  @Override
+  public synchronized int read() throws SkerryException {
+    int count = read(one, 0, 1);
+    return count < 0 ? -1 : one[0] & 0xff;
+  }
+
+  @Override
+  public synchronized int read(byte[] bytes, int offset, int length) throws SkerryException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    reader.usable();
+    if (length == 0) {
+      return 0;
+    }
+    if (current.isEmpty() && !advance(bytes, offset, length)) {
+      return -1;
+    }
+    PlainRange plain = current.orElseThrow();
+    int count = Math.min(length, plain.length() - inCurrent);
+    plain.copy(inCurrent, bytes, offset, count);
+    inCurrent += count;
+    if (inCurrent == plain.length()) {
+      plain.release(reader.context().ranges());
+      current = Optional.empty();
+      long unused = waiting() == 0 ? opening.getAndSet(0) : 0;
+      reader.context().budget().giveBackAhead(held.getAndSet(0) + unused);
+    }
+    return count;
+  }
+
+  /// @param length room for the reader's bytes; a range that fits is put there at once
+  private boolean advance(byte[] bytes, int offset, int length) throws SkerryException {
+    fetchAhead(jumped ? probeEnd(length) : Long.MAX_VALUE, length);
+    jumped = false;
+    Ahead next;
+    synchronized (ahead) {
+      if (closed) {
+        throw reader.closedFile(); // it must not look like the end
+      }
+      if (ahead.isEmpty()) {
+        return false;
+      }
+      next = ahead.remove();
+      held.set(next.reserved());
+    }
+    if (next.fetch().range().length() <= length) {
+      next.fetch().into(bytes, offset);
+    }
+    boolean came = false;
+    try {
+      current = Optional.of(reader.await(next.fetch(), () -> closed));
+      came = true;
+    } finally {
+      if (!came) {
+        drop();
+        planned = next.fetch().range().position(); // whoever tries again gets this one
+      }
+    }
+    inCurrent = 0;
+    pace.took(next.fetch().range().length());
+    depth = Math.min(depthMax(), depth + 1);
+    return true;
+  }
+
+  private int depthMax() {
+    DataContext context = reader.context();
+    boolean far = pace.fast() && context.budget().plentyAhead();
+    return context.parallelism() * (far ? FAR_FACTOR : 1);
+  }
+
+  private long probeEnd(int length) {
+    long end = Math.min(planned, reader.status().size()) + length;
+    return (end + PROBE_BYTES - 1) / PROBE_BYTES * PROBE_BYTES;
+  }
+
+  /// A reader can always go on: without memory he gets what he takes at once, or else a little.
+  ///
+  /// @param length room for the reader's bytes
+  private void fetchAhead(long limit, int length) throws SkerryException {
+    long size = Math.min(limit, reader.status().size());
+    MemoryBudget budget = reader.context().budget();
+    while (planned < size && waiting() <= depth && !closed) {
+      if (pace.fast() && startJoint(size)) {
+        continue;
+      }
+      if (waiting() == depth) {
+        return;
+      }
+      FileRange range = reader.plan(planned, size - planned);
+      long reserved = MemoryBudget.rounded(range.length());
+      long more = Math.max(0, reserved - opening.get());
+      if (waiting() > 0) {
+        if (!budget.tryTakeFurther(reserved + more)) {
+          return;
+        }
+      } else if (!budget.tryTakeAhead(reserved + more)) {
+        int floor = (int) Math.min(FLOOR_BYTES, budget.bytes() / FLOORS_IN_BUDGET);
+        start(range.blocksWithin(Math.max(length, floor)), 0);
+        return;
+      }
+      opening.addAndGet(more);
+      start(range, reserved);
+    }
+  }
+
+  /// Asks for several ranges in one call, if they allow it and there is memory to spare.
+  private boolean startJoint(long size) throws SkerryException {
+    DataContext context = reader.context();
+    if (context.kept().isPresent()) {
+      return false; // any of them may be on this machine's disk
+    }
+    int most = Math.min(JOINT_RANGES_MAX, context.parallelism());
+    List<FileRange> ranges = reader.plan(planned, size - planned).withFollowing(most, size);
+    long reserved = ranges.stream().mapToLong(it -> MemoryBudget.rounded(it.length())).sum();
+    long more = Math.max(0, FileRange.BYTES_MAX - opening.get());
+    if (ranges.size() == 1 || !context.budget().tryTakeFurther(reserved + more)) {
+      return false;
+    }
+    opening.addAndGet(more);
+    JointRead joint = begun(() -> new JointRead(ranges, context.nodes()), reserved);
+    for (FileRange range : ranges) {
+      add(RangeFetch.within(joint, range, context), MemoryBudget.rounded(range.length()));
+    }
+    return true;
+  }
+
+  private void start(FileRange range, long reserved) {
+    add(begun(() -> RangeFetch.start(range, reader.context()), reserved), reserved);
+  }
+
+  private <T> T begun(Supplier<T> call, long reserved) {
+    try {
+      return call.get();
+    } catch (RuntimeException e) {
+      reader.context().budget().giveBackAhead(reserved);
+      throw e;
+    }
+  }
+
+  private void add(RangeFetch fetch, long reserved) {
+    planned += fetch.range().length();
+    synchronized (ahead) {
+      ahead.add(new Ahead(fetch, reserved));
+    }
+    if (closed) {
+      drop();
+    }
+  }
+
+  /// Ranges that are fetched ahead.
+  public int waiting() {
+    synchronized (ahead) {
+      return ahead.size();
+    }
+  }
+
+  /// Fetches little of what lies beyond the ranges that are under way.
+  @Override
+  public synchronized long skip(long count) throws IOException {
+    reader.usable();
+    long at;
+    synchronized (ahead) {
+      at = (ahead.isEmpty() ? planned : ahead.element().fetch().range().position()) - available();
+    }
+    long skipped = Math.max(0, Math.min(count, reader.status().size() - at));
+    if (at + skipped - planned <= READ_OVER_BYTES) {
+      return super.skip(skipped);
+    }
+    current.ifPresent(plain -> plain.release(reader.context().ranges()));
+    current = Optional.empty();
+    drop();
+    planned = at + skipped;
+    jumped = true;
+    pace.restart();
+    return skipped;
+  }
+
+  @Override
+  public synchronized int available() {
+    return current.map(plain -> plain.length() - inCurrent).orElse(0);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    cleaning.clean();
+    reader.forget(this);
+  }
+
+  private void drop() {
+    new Drop(ahead, held, opening, reader.context().budget()).run();
+  }
+
+  /// Gives up what is under way; knows neither the stream nor its reader.
+  private record Drop(Deque<Ahead> ahead, AtomicLong held, AtomicLong opening, MemoryBudget budget)
+      implements Runnable {
+    @Override
+    public void run() {
+      synchronized (ahead) {
+        for (Ahead next : ahead) {
+          next.fetch().cancel();
+          budget.giveBackAhead(next.reserved());
+        }
+        ahead.clear();
+        budget.giveBackAhead(held.getAndSet(0) + opening.getAndSet(0));
+      }
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.skerry.client.internal.read;
+
+import io.skerry.client.ContentLocation;
+import io.skerry.client.FileLock;
+import io.skerry.client.FileLocks;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.LockSpec;
+import io.skerry.client.ReadRange;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.lock.OpenLocks;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The caller's handle to a [ContentReader]: validates arguments and owns the advisory locks.
+public final class ReaderHandle implements FileReader {
+  private final ContentReader content;
+  private final OpenLocks locks;
+
+  public ReaderHandle(ContentReader content, FileLocks locks) {
+    this.content = content;
+    this.locks = new OpenLocks(locks, this::byNumber, () -> {});
+  }
+
+  @Override
+  public Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException {
+    return locks.tryLock(wanted);
+  }
+
+  @Override
+  public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+      throws SkerryException, InterruptedException {
+    return locks.lock(wanted, timeout);
+  }
+
+  @Override
+  public FileStatus status() {
+    return content.status();
+  }
+
+  @Override
+  public String byNumber() {
+    return content.byNumber().text();
+  }
+
+  @Override
+  public long size() {
+    return content.status().size();
+  }
+
+  @Override
+  public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    if (position < 0) {
+      throw new IllegalArgumentException("position " + position);
+    }
+    return content.read(position, bytes, offset, length);
+  }
+
+  @Override
+  public void read(List<ReadRange> ranges) throws SkerryException {
+    content.read(List.copyOf(ranges));
+  }
+
+  @Override
+  public InputStream stream(long from) {
+    if (from < 0) {
+      throw new IllegalArgumentException("position " + from);
+    }
+    return content.stream(from);
+  }
+
+  @Override
+  public List<ContentLocation> locations(long position, long length) throws SkerryException {
+    if (position < 0 || length < 0) {
+      throw new IllegalArgumentException("position " + position + ", length " + length);
+    }
+    return content.locations(position, length);
+  }
+
+  @Override
+  public void close() {
+    locks.end();
+    content.close();
+  }
+}

@@ -1,0 +1,399 @@
+package io.skerry.client.internal.storage;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import io.skerry.client.internal.layout.ChunkMember;
+import io.skerry.client.internal.layout.PlacedChunk;
+import io.skerry.proto.rpc.PutRequest;
+import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.rpc.WriteEnd;
+import io.skerry.proto.rpc.WriteFrame;
+import io.skerry.proto.rpc.WriteHeader;
+import io.skerry.transport.marshal.BlockRun;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
+import io.skerry.transport.net.Congestion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/// One attempt to store one sealed chunk, sent to all members at the same time. A member that fails
+/// or stalls is left behind as long as enough others go on.
+public final class ChunkUpload {
+  static final long QUEUE_BYTES_MAX = 2L << 20;
+
+  private static final int ON_READY_BYTES = 512 * 1024;
+
+  private final Object monitor = new Object();
+  private final PlacedChunk placed;
+  private final StorageNodes nodes;
+  private final UploadTerms terms;
+  private final List<MemberStream<? extends MessageLite>> members = new ArrayList<>();
+  private final List<MemberStream<WriteFrame>> streams = new ArrayList<>();
+  private final Patience patience;
+  private int length;
+  private int checksum;
+  private boolean ended;
+  private long sealedBytes;
+  private long enoughAt;
+
+  /// What a whole chunk is.
+  ///
+  /// @param length bytes of plaintext
+  /// @param checksum CRC-32C of all sealed blocks in order
+  public record Sum(int length, int checksum, long sealedBytes) {}
+
+  private ChunkUpload(PlacedChunk placed, StorageNodes nodes, UploadTerms terms) {
+    this.placed = placed;
+    this.nodes = nodes;
+    this.terms = terms;
+    this.patience = new Patience(placed.members(), terms, nodes.suspects(), nodes.site());
+  }
+
+  /// Opens a stream to every member. Nothing waits here; a member that cannot be reached fails by
+  /// itself.
+  public static ChunkUpload start(PlacedChunk placed, StorageNodes nodes, UploadTerms terms) {
+    return start(placed, nodes, terms, placed.members().stream().map(Route::to).toList());
+  }
+
+  /// The same over these routes, which lead to every member.
+  public static ChunkUpload start(
+      PlacedChunk placed, StorageNodes nodes, UploadTerms terms, List<Route> routes) {
+    ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
+    List<List<MemberStream<WriteFrame>>> onward = new ArrayList<>();
+    for (Route route : routes) {
+      MemberStream<WriteFrame> first = new MemberStream<>(route.first(), upload);
+      upload.streams.add(first);
+      onward.add(route.onward().stream().map(first::onward).toList());
+    }
+    upload.members.addAll(upload.streams);
+    onward.forEach(upload.members::addAll);
+    for (int i = 0; i < routes.size(); i++) {
+      upload.open(upload.streams.get(i), onward.get(i));
+    }
+    return upload;
+  }
+
+  private void open(MemberStream<WriteFrame> first, List<MemberStream<WriteFrame>> onward) {
+    CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(ON_READY_BYTES);
+    WriteHeader.Builder header = header(first.member()).toBuilder();
+    if (onward.isEmpty()) {
+      ClientCalls.asyncClientStreamingCall(
+          nodes.call(first.member(), BulkMethods.write(), options), first);
+    } else {
+      onward.forEach(stream -> header.addOnward(stream.member().asTarget()));
+      ClientCalls.asyncBidiStreamingCall(
+          nodes.call(first.member(), BulkMethods.relay(), options),
+          new RelayedAnswers(first, onward));
+    }
+    first.offer(BulkMessage.of(WriteFrame.newBuilder().setHeader(header).build()));
+  }
+
+  /// Sends a chunk that fits into one message.
+  public static ChunkUpload put(
+      PlacedChunk placed, StorageNodes nodes, UploadTerms terms, SealedChunk chunk) {
+    ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
+    upload.complete(chunk.sum());
+    List<MemberStream<PutRequest>> calls = new ArrayList<>();
+    for (ChunkMember member : placed.members()) {
+      calls.add(new MemberStream<>(member, upload));
+    }
+    upload.members.addAll(calls);
+    for (MemberStream<PutRequest> call : calls) {
+      PutRequest request =
+          PutRequest.newBuilder()
+              .setHeader(upload.header(call.member()))
+              .setEnd(upload.writeEnd())
+              .build();
+      call.send(
+          nodes.call(call.member(), BulkMethods.put(), CallOptions.DEFAULT),
+          BulkMessage.of(request, chunk.frames().get(0)));
+    }
+    return upload;
+  }
+
+  private WriteHeader header(ChunkMember member) {
+    return WriteHeader.newBuilder()
+        .setCapability(member.proof())
+        .setBlockBytes(terms.blockBytes())
+        .build();
+  }
+
+  private WriteEnd writeEnd() {
+    return WriteEnd.newBuilder().setLength(length).setChecksum(checksum).build();
+  }
+
+  private void complete(Sum sum) {
+    synchronized (monitor) {
+      length = sum.length();
+      checksum = sum.checksum();
+      sealedBytes = sum.sealedBytes();
+      ended = true;
+    }
+  }
+
+  Object monitor() {
+    return monitor;
+  }
+
+  Congestion congestion(ChunkMember member) {
+    return nodes.congestion(member);
+  }
+
+  public PlacedChunk placed() {
+    return placed;
+  }
+
+  /// Hands the next blocks to all members; waits while the slowest has too much queued.
+  ///
+  /// @return whether enough members go on
+  public boolean send(BlockRun run) throws InterruptedException {
+    if (!awaitRoom()) {
+      return false;
+    }
+    BulkMessage<WriteFrame> frame = BulkMessage.of(WriteFrame.getDefaultInstance(), run);
+    for (MemberStream<WriteFrame> stream : streams) {
+      stream.offer(frame);
+    }
+    return viable();
+  }
+
+  private boolean awaitRoom() throws InterruptedException {
+    synchronized (monitor) {
+      boolean waiting = false;
+      while (viable()) {
+        List<MemberStream<? extends MessageLite>> crowded =
+            members.stream().filter(m -> m.live() && m.crowded()).toList();
+        if (crowded.isEmpty()) {
+          return true;
+        }
+        if (!waiting) {
+          crowded.forEach(MemberStream::expectProgress);
+          patience.beginWait();
+          waiting = true;
+        }
+        List<MemberStream<? extends MessageLite>> lagging = lagging(crowded);
+        if (lagging.isEmpty()) {
+          pause(Math.min(dropStalled(crowded), Patience.LOOK_NANOS));
+        } else {
+          awaitLagging(lagging);
+        }
+      }
+      return false;
+    }
+  }
+
+  /// Those that the chunk could do without, if enough others have taken all there is.
+  private List<MemberStream<? extends MessageLite>> lagging(
+      List<MemberStream<? extends MessageLite>> crowded) {
+    if (members.stream().filter(MemberStream::drained).count() < terms.minCopies()) {
+      return List.of();
+    }
+    return crowded.stream().filter(stream -> patience.dispensable(stream.member())).toList();
+  }
+
+  private void awaitLagging(List<MemberStream<? extends MessageLite>> lagging)
+      throws InterruptedException {
+    for (MemberStream<? extends MessageLite> stream : lagging) {
+      if (patience.spent(stream.member())) {
+        stream.leaveBehind("kept the others waiting");
+        return;
+      }
+    }
+    long begin = System.nanoTime();
+    pause(Patience.LOOK_NANOS);
+    long waited = System.nanoTime() - begin;
+    lagging.forEach(stream -> patience.lagged(stream.member(), waited));
+  }
+
+  /// Gives up members that did not move for too long; tells how long the others still have, 0 if
+  /// none is left.
+  private long dropStalled(List<MemberStream<? extends MessageLite>> waitedFor) {
+    // A thin line is waited for unless enough others, on better ones, are ahead.
+    long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.unhindered()).count();
+    boolean needed = terms.allReceipts() || ahead < terms.minCopies();
+    long soonest = Long.MAX_VALUE;
+    for (MemberStream<? extends MessageLite> member : waitedFor) {
+      long left =
+          allowedNanos(member) - member.idleNanos() + (needed ? member.congestedNanos() : 0);
+      if (left <= 0) {
+        member.fail("made no progress", true);
+      } else {
+        soonest = Math.min(soonest, left);
+      }
+    }
+    return soonest == Long.MAX_VALUE ? 0 : soonest;
+  }
+
+  private long allowedNanos(MemberStream<? extends MessageLite> stream) {
+    return stream.awaitsReceipt() ? Patience.RECEIPT_NANOS : patience.stallNanos(stream.member());
+  }
+
+  private void pause(long nanos) throws InterruptedException {
+    TimeUnit.NANOSECONDS.timedWait(monitor, nanos); // not at all for 0
+  }
+
+  /// Says that the chunk is complete: all its frames have been sent.
+  public void end(Sum sum) {
+    complete(sum);
+    WriteFrame frame = WriteFrame.newBuilder().setEnd(writeEnd()).build();
+    for (MemberStream<WriteFrame> stream : streams) {
+      stream.offerLast(BulkMessage.of(frame));
+    }
+  }
+
+  /// The receipts of all members; of a straggler only if it comes soon after there are enough.
+  ///
+  /// @return empty when there will never be enough
+  public Optional<List<Receipt>> receipts() throws InterruptedException {
+    synchronized (monitor) {
+      while (viable()) {
+        List<MemberStream<? extends MessageLite>> missing =
+            members.stream().filter(MemberStream::live).toList();
+        if (missing.isEmpty()) {
+          break;
+        }
+        if (received() >= terms.minCopies() && !terms.allReceipts()) {
+          long left = stragglerNanos(missing) - (System.nanoTime() - enoughAt);
+          if (left <= 0) {
+            missing.forEach(member -> member.leaveBehind("sent no receipt in time"));
+            break;
+          }
+          pause(left);
+        } else {
+          pause(dropStalled(missing));
+        }
+      }
+      if (!viable()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          members.stream()
+              .flatMap(member -> member.receipt().stream())
+              .sorted(Comparator.comparingInt(Receipt::getNode))
+              .toList());
+    }
+  }
+
+  private long stragglerNanos(List<MemberStream<? extends MessageLite>> missing) {
+    return missing.stream()
+        .map(MemberStream::member)
+        .mapToLong(patience::stragglerNanos)
+        .max()
+        .orElseThrow();
+  }
+
+  private int received() {
+    return (int) members.stream().filter(member -> member.receipt().isPresent()).count();
+  }
+
+  /// Whether enough members have confirmed or may still do so.
+  public boolean viable() {
+    synchronized (monitor) {
+      return members.stream().filter(member -> member.failure().isEmpty()).count()
+          >= terms.minCopies();
+    }
+  }
+
+  /// Whether every member has everything: then no connection holds a frame any more.
+  public boolean allReceived() {
+    synchronized (monitor) {
+      return received() == members.size();
+    }
+  }
+
+  /// Whether every member has confirmed or failed.
+  public boolean over() {
+    synchronized (monitor) {
+      return members.stream().noneMatch(MemberStream::live);
+    }
+  }
+
+  /// The members that have confirmed or may still do so, if they are enough.
+  public Optional<UncommittedCopies> copies() {
+    UncommittedCopies.Builder copies =
+        UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minCopies());
+    synchronized (monitor) {
+      members.stream()
+          .filter(stream -> stream.failure().isEmpty())
+          .forEach(stream -> copies.addNodes(stream.member().node()));
+      return viable() ? Optional.of(copies.build()) : Optional.empty();
+    }
+  }
+
+  /// Why this answer cannot be the receipt of this chunk, if it cannot.
+  Optional<String> judge(ChunkMember member, Receipt answer) {
+    boolean right =
+        ended
+            && answer.getNode() == member.node()
+            && answer.getPg() == placed.pg()
+            && answer.getEpoch() <= placed.epoch()
+            && answer.getChunk().getHigh() == placed.chunk().high()
+            && answer.getChunk().getLow() == placed.chunk().low()
+            && answer.getLength() == length
+            && answer.getChecksum() == checksum;
+    return right ? Optional.empty() : Optional.of("sent a receipt for something else");
+  }
+
+  void receiptArrived(MemberStream<? extends MessageLite> stream) {
+    nodes.well(stream.member());
+    if (!stream.relayed()) {
+      nodes.written(stream.member(), sealedBytes);
+    }
+    if (received() == terms.minCopies()) {
+      enoughAt = System.nanoTime();
+    }
+    monitor.notifyAll();
+  }
+
+  void memberFailed(MemberStream<? extends MessageLite> member) {
+    if (member.blamed()) {
+      nodes.failed(member.member());
+    }
+    relayEnded(member);
+    monitor.notifyAll();
+  }
+
+  /// The member passes nothing on any more, so nobody hears of those that rely on it.
+  void relayEnded(MemberStream<? extends MessageLite> relay) {
+    members.stream()
+        .filter(other -> other.reliesOn(relay))
+        .forEach(other -> other.fail(relay.member().name() + " did not pass it on", false));
+  }
+
+  /// Nodes that the next attempt should not use.
+  public Set<Integer> blamedNodes() {
+    synchronized (monitor) {
+      Set<Integer> blamed = new TreeSet<>();
+      members.stream()
+          .filter(MemberStream::blamed)
+          .forEach(member -> blamed.add(member.member().node()));
+      return blamed;
+    }
+  }
+
+  /// What went wrong, by node.
+  public String failures() {
+    synchronized (monitor) {
+      List<String> words = new ArrayList<>();
+      for (MemberStream<? extends MessageLite> member : members) {
+        member.failure().ifPresent(why -> words.add(member.member().name() + ": " + why));
+      }
+      return words.isEmpty()
+          ? "only " + members.size() + " of " + terms.minCopies() + " members are known"
+          : String.join("; ", words);
+    }
+  }
+
+  public void cancel() {
+    synchronized (monitor) {
+      members.forEach(member -> member.fail("given up", false));
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.skerry.client.internal.storage;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.types.ErrorCode;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// What failed calls to storage nodes say.
+public final class Failures {
+  /// Refusals that another node would give as well.
+  private static final Set<ErrorCode> BLAMELESS =
+      EnumSet.of(
+          ErrorCode.CAPABILITY_REFUSED,
+          ErrorCode.STALE_EPOCH,
+          ErrorCode.CHUNK_CONFLICT,
+          ErrorCode.CHUNK_NOT_FOUND,
+          ErrorCode.UNAUTHENTICATED,
+          ErrorCode.ROLE_REFUSED);
+
+  private Failures() {}
+
+  /// A new exception each time: one that is thrown twice cannot be suppressed by itself.
+  public static SkerryException repeated(SkerryException e) {
+    return new SkerryException(e.errorCode(), e.path(), String.valueOf(e.getMessage()), e);
+  }
+
+  public static SkerryException interrupted(RemotePath path, InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new SkerryException(
+        ErrorCode.UNAVAILABLE, path.toString(), path + ": interrupted while writing", e);
+  }
+
+  static boolean blames(ErrorDetail detail) {
+    return !BLAMELESS.contains(ErrorCode.ofNumber(detail.getCode()));
+  }
+
+  public static SkerryException internal(RemotePath path, Throwable cause) {
+    return new SkerryException(ErrorCode.INTERNAL, path.toString(), path + ": " + cause, cause);
+  }
+}

@@ -1,0 +1,5 @@
+/// Clocks, backoff and background executors.
+@NullMarked
+package io.skerry.client.internal.time;
+
+import org.jspecify.annotations.NullMarked;

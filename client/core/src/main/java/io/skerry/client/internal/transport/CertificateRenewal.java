@@ -1,0 +1,73 @@
+package io.skerry.client.internal.transport;
+
+import io.grpc.Deadline;
+import io.skerry.client.internal.time.Timers;
+import io.skerry.transport.security.MutualTls;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// Keeps the connections of a client whose certificate is replaced on the present one.
+public final class CertificateRenewal implements AutoCloseable {
+  /// Certificates live for ten seconds at least and are renewed at half that.
+  private static final long LOOK_MILLIS = 2_000;
+
+  private final ScheduledThreadPoolExecutor timer = Timers.daemon("skerry-certificate");
+  private final Channels channels;
+  private final Supplier<MutualTls> present;
+  private Future<?> hurried = CompletableFuture.completedFuture(true);
+
+  /// @param present answers the certificate to use now; may ask the cluster for it
+  public CertificateRenewal(Channels channels, Supplier<MutualTls> present) {
+    this.channels = channels;
+    this.present = present;
+    ScheduledFuture<?> unused =
+        timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void look() {
+    try {
+      channels.use(present.get());
+    } catch (RuntimeException | OutOfMemoryError e) {
+      Timers.report(e); // the timer would never look again
+    }
+  }
+
+  /// Looks at once, for a call that was refused: the machine may have slept through the renewal.
+  ///
+  /// @return whether that was done in time
+  public boolean hurry(Deadline deadline) {
+    try {
+      soon().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException
+        | TimeoutException
+        | RejectedExecutionException
+        | CancellationException e) {
+      return false;
+    }
+  }
+
+  private synchronized Future<?> soon() {
+    if (hurried.isDone()) {
+      hurried = timer.submit(this::look);
+    }
+    return hurried;
+  }
+
+  @Override
+  public synchronized void close() {
+    hurried.cancel(false);
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,6 @@
+/// TLS connections to servers, one channel per address. Independent of files, leaders and sessions.
+/// Start at [Channels].
+@NullMarked
+package io.skerry.client.internal.transport;
+
+import org.jspecify.annotations.NullMarked;

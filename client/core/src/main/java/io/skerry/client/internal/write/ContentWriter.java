@@ -1,0 +1,318 @@
+package io.skerry.client.internal.write;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileStatus;
+import io.skerry.client.GivenAttributes;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.content.WriteHandle;
+import io.skerry.client.internal.namespace.ManyExtents;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.storage.Failures;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a file's content, in order or from place to place. An error sticks: what was committed
+/// before it stays, nothing is added.
+public final class ContentWriter {
+  private final DataContext context;
+  private final RemotePath path;
+  private final WriteHandle handle;
+  private final CreateOptions options;
+  private final WrittenRanges written = new WrittenRanges();
+  private final Commits commits;
+  private final WriteHold hold;
+  private final ChunkPipeline chunks;
+
+  /// Bare: noting it must need no memory.
+  private @Nullable Throwable failure;
+
+  private long position;
+  private boolean closed;
+
+  /// An editor's new file stays whatever happens, as on a disk: others may have it open.
+  private boolean staysIfNew;
+
+  private ContentWriter(
+      DataContext context,
+      RemotePath path,
+      WriteHandle handle,
+      CreateOptions options,
+      boolean shared) {
+    this.context = context;
+    this.path = path;
+    this.handle = handle;
+    this.options = options;
+    this.commits = new Commits(context, path, handle, options, shared);
+    this.hold = commits.hold();
+    this.chunks =
+        new ChunkPipeline(context.budget(), () -> commits.inline(position, written.end()));
+  }
+
+  /// Makes or opens the file, or prepares to make it with the first commit.
+  public static ContentWriter open(DataContext context, RemotePath path, CreateOptions options)
+      throws SkerryException {
+    WriteHandle handle =
+        options.existing() == CreateOptions.Existing.REFUSED_AT_COMMIT
+            ? context.prepared().take(path, context.nodes().suspects())
+            : context.calls().openForWrite(path, options);
+    return of(context, path, options, handle).onWhatWasSeen();
+  }
+
+  static ContentWriter of(
+      DataContext context, RemotePath path, CreateOptions options, WriteHandle handle) {
+    WriteHandle used = options.allReceipts() ? handle.waitingForAll() : handle;
+    boolean updates = options.existing() == CreateOptions.Existing.UPDATED;
+    return new ContentWriter(context, path, used, options, updates);
+  }
+
+  private ContentWriter onWhatWasSeen() throws SkerryException {
+    if (options.seen().isPresent() && !same(options.seen().get(), status())) {
+      abort();
+      throw SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
+    }
+    return this;
+  }
+
+  private static boolean same(FileStatus seen, FileStatus now) {
+    return seen.inode() == now.inode() && seen.version() == now.version();
+  }
+
+  /// Opens the file for an editor, who takes what others write between his commits as it comes.
+  static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
+      throws SkerryException {
+    WriteHandle handle = context.calls().openForWrite(path, options);
+    ContentWriter writer =
+        new ContentWriter(context, path, handle, options, /* shared= */ true).onWhatWasSeen();
+    writer.staysIfNew = true;
+    return writer;
+  }
+
+  public synchronized void write(byte[] bytes, int offset, int length) throws SkerryException {
+    write(position, bytes, offset, length);
+  }
+
+  /// Writes at any place; what lies between keeps its content, or reads as zeros. Not for a writer
+  /// that appends.
+  synchronized void write(long place, byte[] bytes, int offset, int length) throws SkerryException {
+    usable();
+    if (length == 0) {
+      return;
+    }
+    sticking(
+        () -> {
+          moveTo(place, length);
+          for (int done = 0; done < length; ) {
+            int taken = chunkWithRoom().append(bytes, offset + done, length - done);
+            done += taken;
+            written.add(position, position + taken);
+            position += taken;
+          }
+        });
+  }
+
+  /// A commit brings no byte twice; what is written again waits for the first to be committed.
+  private void moveTo(long place, int length) throws SkerryException, InterruptedException {
+    if (written.overlap(place, place + length)) {
+      commit(chunks.takeAll(), GivenAttributes.NONE);
+    } else if (place != position) {
+      chunks.moveTo(place, length);
+    }
+    position = place;
+  }
+
+  private PendingChunk chunkWithRoom() throws SkerryException, InterruptedException {
+    Optional<PendingChunk> filling = chunks.withRoom();
+    if (filling.isPresent()) {
+      return filling.get();
+    }
+    if (chunks.full()) {
+      commit(chunks.takeAll(), GivenAttributes.NONE);
+    }
+    PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
+    chunk.memory().whenWanted(() -> storeIdle(chunk));
+    chunks.begin(chunk);
+    return chunk;
+  }
+
+  private synchronized void storeIdle(PendingChunk chunk) {
+    try {
+      sticking(() -> chunks.storeIdle(chunk));
+    } catch (SkerryException | RuntimeException e) {
+      // The writer is told at its next call.
+    }
+  }
+
+  /// Makes everything written so far durable and visible.
+  public synchronized void sync() throws SkerryException {
+    sync(GivenAttributes.NONE);
+  }
+
+  /// The same; if something is committed the file gets these attributes with it.
+  synchronized void sync(GivenAttributes given) throws SkerryException {
+    usable();
+    sticking(
+        () -> {
+          List<NewChunk> stored = chunks.takeAll();
+          if (!stored.isEmpty() || commits.due()) {
+            commit(stored, given);
+          }
+        });
+  }
+
+  private void commit(List<NewChunk> stored, GivenAttributes given)
+      throws SkerryException, InterruptedException {
+    commits.commit(stored, given, closed && hold.end());
+    commits.supply().clear();
+    written.clear();
+  }
+
+  /// Commits, then cuts the file or extends it by zeros.
+  synchronized void truncate(long size) throws SkerryException {
+    sync();
+    sticking(
+        () ->
+            commits.became(
+                ManyExtents.truncate(
+                    size,
+                    part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
+                    () -> context.calls().size(hold.byNumber()))));
+  }
+
+  /// The size that the file has with what is not yet committed, as far as this writer knows. Not
+  /// for a writer that appends.
+  synchronized long size() {
+    return Math.max(commits.sizeBefore(), written.end());
+  }
+
+  /// Takes note of what others have made of the file.
+  synchronized void seen(FileStatus now) {
+    commits.became(now);
+  }
+
+  /// Whether something would change at a commit.
+  synchronized boolean dirty() {
+    return commits.replaces() || !written.isEmpty();
+  }
+
+  /// Whether a commit would change these bytes, if the file has them. Not for a writer that
+  /// appends.
+  synchronized boolean changes(long start, long end) {
+    return commits.replaces() || written.overlap(start, end);
+  }
+
+  /// Commits what is not yet committed. The second time it does nothing.
+  public synchronized void close() throws SkerryException {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      requireSound();
+      sticking(this::commitLast);
+    } finally {
+      if (failure != null) {
+        discard();
+      }
+    }
+  }
+
+  private void commitLast() throws SkerryException, InterruptedException {
+    List<NewChunk> stored = chunks.takeAll();
+    Optional<Instant> mtime = options.mtime();
+    if (!stored.isEmpty() || commits.due()) {
+      commit(stored, GivenAttributes.ofTimes(Optional.empty(), mtime));
+    } else if (mtime.isPresent()) {
+      commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
+    }
+    hold.endUntold();
+    commits.supply().end();
+  }
+
+  /// Ends without a commit: the content stays as it was last committed.
+  public synchronized void abort() {
+    if (!closed) {
+      closed = true;
+      discard();
+    }
+  }
+
+  private void abandonChunks() {
+    chunks.abandon();
+    commits.supply().clear();
+  }
+
+  private void discard() {
+    commits.supply().end();
+    abandonChunks();
+    if (commits.status().isEmpty()) {
+      context.leftovers().addKey(path.namespace(), handle);
+    }
+    if (!staysIfNew) {
+      // While it is held here, the service can tell whether others hold it, too.
+      commits.removeIfNew(Optional.ofNullable(failure).map(this::told));
+    }
+    hold.endUntold();
+  }
+
+  /// @throws IllegalStateException for a file that is still to be made
+  public synchronized FileStatus status() {
+    return commits
+        .status()
+        .orElseThrow(
+            () -> new IllegalStateException(path + " is made at the first sync or at close"));
+  }
+
+  public synchronized long position() {
+    return position;
+  }
+
+  WriteHold hold() {
+    return hold;
+  }
+
+  synchronized void usable() throws SkerryException {
+    requireSound();
+    if (closed) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
+    }
+  }
+
+  private void requireSound() throws SkerryException {
+    if (failure != null) {
+      throw Failures.repeated(told(failure));
+    }
+  }
+
+  private SkerryException told(Throwable cause) {
+    return cause instanceof SkerryException e ? e : Failures.internal(path, cause);
+  }
+
+  private interface Step {
+    void run() throws SkerryException, InterruptedException;
+  }
+
+  /// Whatever ends a step early, a full heap too, leaves bytes out that a later commit would lack.
+  private void sticking(Step step) throws SkerryException {
+    try {
+      step.run();
+    } catch (InterruptedException e) {
+      SkerryException stopped = Failures.interrupted(path, e);
+      fail(stopped);
+      throw stopped;
+    } catch (SkerryException | RuntimeException | Error e) {
+      fail(e);
+      throw e;
+    }
+  }
+
+  private void fail(Throwable cause) {
+    failure = cause;
+    abandonChunks(); // nothing is committed any more, and the caller may be long in closing
+  }
+}

@@ -1,0 +1,114 @@
+package io.skerry.client.internal.write;
+
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.SmallFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.BatchWriters;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.content.WriteHandle;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.storage.Failures;
+import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/// Makes many new files, each by the one command that makes any file with its content (ADR 0101).
+/// The caller's thread gets keys and chunks for the next ones while the last ones are committed.
+public final class FileBatch {
+  private final DataContext context;
+  private final Map<String, Supply> namespaces = new HashMap<>();
+
+  private FileBatch(DataContext context) {
+    this.context = context;
+  }
+
+  /// Returns when every file is durable or has failed; an interrupt fails those not yet begun.
+  public static List<CreateOutcome> create(DataContext context, List<SmallFile> files) {
+    FileBatch batch = new FileBatch(context);
+    List<CompletableFuture<CreateOutcome>> outcomes = new ArrayList<>(files.size());
+    for (SmallFile file : files) {
+      try {
+        outcomes.add(batch.start(file, files.size() - outcomes.size()));
+      } catch (SkerryException e) {
+        outcomes.add(CompletableFuture.completedFuture(new CreateOutcome.Failed(e)));
+      }
+    }
+    batch.namespaces.forEach(
+        (name, supply) -> supply.ready.forEach(handle -> context.leftovers().add(name, handle)));
+    return outcomes.stream().map(CompletableFuture::join).toList();
+  }
+
+  /// @param left files of the batch, with this one
+  private CompletableFuture<CreateOutcome> start(SmallFile file, int left) throws SkerryException {
+    RemotePath path = RemotePath.parse(file.path());
+    if (path.isTop() || path.isNamespaceRoot()) {
+      throw SkerryException.of(ErrorCode.INVALID_ARGUMENT, file.path());
+    }
+    try {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      Supply supply = namespaces.computeIfAbsent(path.namespace(), name -> new Supply());
+      WriteHandle handle = supply.take(path, left);
+      return context.batches().start(file.content().remaining(), () -> write(path, file, handle));
+    } catch (InterruptedException e) {
+      throw Failures.interrupted(path, e);
+    }
+  }
+
+  private CreateOutcome write(RemotePath path, SmallFile file, WriteHandle handle) {
+    ContentWriter writer = ContentWriter.of(context, path, file.options(), handle);
+    ByteBuffer content = file.content();
+    try {
+      writer.write(
+          content.array(), content.arrayOffset() + content.position(), content.remaining());
+      writer.close();
+      return new CreateOutcome.Created(writer.status());
+    } catch (SkerryException e) {
+      return new CreateOutcome.Failed(e);
+    } catch (RuntimeException e) {
+      return new CreateOutcome.Failed(Failures.internal(path, e));
+    } finally {
+      writer.abort();
+    }
+  }
+
+  /// Keys and chunks of one namespace. When none are to be had its other files fail, too: each
+  /// would wait as long for a service that is away.
+  private final class Supply {
+    private final Deque<WriteHandle> ready = new ArrayDeque<>();
+    private Optional<SkerryException> failure = Optional.empty();
+
+    WriteHandle take(RemotePath path, int left) throws SkerryException {
+      while (!ready.isEmpty() && !context.prepared().usable(path, ready.element())) {
+        context.leftovers().add(path.namespace(), ready.remove());
+      }
+      if (ready.isEmpty() && failure.isEmpty()) {
+        try {
+          int files = Math.min(left, BatchWriters.FILES);
+          ready.addAll(context.calls().prepare(path, files, context.nodes().suspects()));
+        } catch (SkerryException e) {
+          failure = Optional.of(e);
+        }
+      }
+      if (failure.isPresent()) {
+        throw notBegun(path, failure.get());
+      }
+      return ready.remove();
+    }
+  }
+
+  /// Whatever has become of the keys, the file was not made.
+  private static SkerryException notBegun(RemotePath path, SkerryException cause) {
+    ErrorCode code =
+        cause.errorCode() == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : cause.errorCode();
+    return new SkerryException(code, path.toString(), path + ": " + code.text(), cause);
+  }
+}

@@ -1,0 +1,182 @@
+package io.skerry.client.internal;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedFiles;
+import io.skerry.client.played.PlayedStorage;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.client.played.PlayedStorage.Trick;
+import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkId;
+import io.skerry.proto.rpc.MemberMac;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.types.CodedRow;
+import io.skerry.proto.types.Coding;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Reading a chunk of two blocks, in copies or in fragments, of nodes that misbehave.
+@Timeout(60)
+final class BadMembersTest {
+  private static final String PATH = "/demo/file";
+  private static final Coding CODING = new Coding(2, 2);
+  private static final int FIRST_FRAGMENT = 1_000;
+  private static final int NOWHERE = 0;
+
+  private final PlayedCluster cluster = new PlayedCluster();
+  private final byte[] content = new byte[2 * PlayedFiles.BLOCK_BYTES];
+
+  BadMembersTest() throws Exception {
+    write(1);
+  }
+
+  private void write(long seed) throws SkerryException {
+    new Random(seed).nextBytes(content);
+    CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
+    try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
+      writer.write(content);
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private PlayedStorage node(int node) {
+    return cluster.storages().get(node - 1);
+  }
+
+  private byte[] read() throws IOException {
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      return reader.stream().readAllBytes();
+    }
+  }
+
+  /// @param nodes that have the fragments
+  private void code(int... nodes) {
+    ByteBuffer[] blocks =
+        node(1).allBlocks().stream()
+            .map(block -> ByteBuffer.wrap(block.toByteArray()))
+            .toArray(ByteBuffer[]::new);
+    List<ChunkGrant> grants = new ArrayList<>();
+    for (int i = 0; i < nodes.length; i++) {
+      if (nodes[i] != NOWHERE) {
+        byte[] block = new CodedRow(CODING, i, 0, 1).block(blocks).orElseThrow();
+        node(nodes[i]).keep(FIRST_FRAGMENT + i, List.of(ByteString.copyFrom(block)));
+        grants.add(
+            ChunkGrant.newBuilder()
+                .setChunk(fragment(i))
+                .addMembers(MemberMac.newBuilder().setNode(nodes[i]))
+                .build());
+      }
+    }
+    cluster.files().answerOpens(reply -> coded(reply).addAllGrants(grants));
+  }
+
+  private static ChunkId fragment(int number) {
+    return ChunkId.newBuilder().setHigh(1).setLow(FIRST_FRAGMENT + number).build();
+  }
+
+  private static OpenFileReply.Builder coded(OpenFileReply.Builder reply) {
+    reply
+        .addCodedBuilder()
+        .setChunk(reply.getGrants(0).getChunk())
+        .setFirst(fragment(0))
+        .setData(CODING.data())
+        .setParity(CODING.parity());
+    return reply;
+  }
+
+  @Test
+  void anAddressThatIsNoneIsAFailureOfThatNode() throws IOException {
+    cluster
+        .files()
+        .answerOpens(
+            reply -> {
+              reply.getNodesBuilder(0).setAddress("x");
+              reply.getNodesBuilder(1).setUp(false);
+              reply.getNodesBuilder(2).setUp(false);
+              return reply;
+            });
+
+    assertArrayEquals(content, read());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SWAPS", "REPLAYS", "TRUNCATES"})
+  void p4ANodeThatSendsOtherBlocksOrTooFewIsFoundOut(Trick trick) throws IOException {
+    write(2); // the chunk before has the same file key and length
+    node(1).trick(trick);
+    cluster
+        .files()
+        .answerOpens(
+            reply -> {
+              reply.getNodesBuilder(1).setUp(false); // so that the first one is asked first
+              reply.getNodesBuilder(2).setUp(false);
+              return reply;
+            });
+
+    await()
+        .until(
+            () -> {
+              assertArrayEquals(content, read());
+              return node(1).doubts() > 0;
+            });
+    assertEquals(0, node(2).doubts() + node(3).doubts());
+  }
+
+  @Test
+  void framesWithoutBlocksAreNoProgress() {
+    cluster.storages().forEach(storage -> storage.mood(Mood.BABBLING));
+
+    String words = String.valueOf(assertThrows(SkerryException.class, this::read).getMessage());
+
+    assertTrue(words.contains("sent more than it was asked for"), words);
+  }
+
+  @Test
+  void p6AFragmentThatLiesIsFoundWhileAnotherIsLost() throws IOException {
+    code(NOWHERE, 1, 2, 3);
+    node(1).mood(Mood.LYING);
+
+    assertArrayEquals(content, read());
+
+    await().until(() -> node(1).doubts() > 0);
+    assertEquals(0, node(2).doubts() + node(3).doubts());
+  }
+
+  @Test
+  void aSlowFragmentIsTakenIfItComesBeforeTheOthers() throws IOException {
+    code(1, 2, 3, NOWHERE);
+    node(1).mood(Mood.SLOW);
+    node(3).mood(Mood.SILENT);
+
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      assertEquals(1, reader.read(0, new byte[1], 0, 1));
+    }
+
+    assertEquals(1, node(3).reads());
+    node(1).mood(Mood.FAILING);
+    node(3).mood(Mood.WELL);
+    assertArrayEquals(content, read());
+  }
+}

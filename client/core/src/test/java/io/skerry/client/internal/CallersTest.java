@@ -1,0 +1,87 @@
+package io.skerry.client.internal;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Context;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.internal.write.ContentWriter;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage.Mood;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// What a caller ends is ended, and nothing else.
+@Timeout(60)
+final class CallersTest {
+  private static final String PATH = "/demo/file";
+  private final PlayedCluster cluster = new PlayedCluster();
+  private final byte[] content = new byte[10_000];
+
+  CallersTest() throws Exception {}
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private FileReader written() throws IOException {
+    try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
+      writer.write(content);
+    }
+    return cluster.skerry().files().open(PATH);
+  }
+
+  @Test
+  void theEndOfAnApplicationsOwnGrpcCallEndsNoneOfOurs() throws Exception {
+    Context.CancellableContext handler = Context.current().withCancellation();
+    handler.close();
+    try (FileReader reader = handler.call(this::written)) {
+      assertArrayEquals(content, handler.call(() -> reader.stream().readAllBytes()));
+    }
+  }
+
+  @Test
+  void closingAStreamEndsItsReadAndLeavesTheFileOpen() throws Exception {
+    try (FileReader reader = written()) {
+      cluster.storages().forEach(storage -> storage.mood(Mood.SILENT));
+      InputStream stream = reader.stream();
+      FutureTask<Integer> read = new FutureTask<>(stream::read);
+      new Thread(read).start();
+      await().until(() -> cluster.skerry().statistics().hedgedReads() > 0);
+      stream.close();
+      String why = assertThrows(ExecutionException.class, read::get).toString();
+      assertTrue(why.contains("closed"), why);
+
+      cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
+      assertArrayEquals(content, reader.stream().readAllBytes());
+    }
+  }
+
+  /// As for a heap that is full in the midst of a write.
+  @Test
+  void p3WhateverBreaksAWriteKeepsHalfOfItFromReplacingTheFile() throws Exception {
+    written().close();
+    FileWriter writer =
+        cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting());
+    Field inner = writer.getClass().getDeclaredField("content");
+    inner.setAccessible(true);
+    ContentWriter unchecked = (ContentWriter) inner.get(writer);
+    assertThrows(RuntimeException.class, () -> unchecked.write(new byte[1 << 20], 0, 2 << 20));
+
+    assertThrows(IOException.class, writer::close);
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      assertArrayEquals(content, reader.stream().readAllBytes());
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package io.skerry.client.internal;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.ContentLocation;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedFiles;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.rpc.CommitFileRequest;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Small files, whose bytes go with the commit and come with the open.
+@Timeout(120)
+final class InlineContentTest {
+  private static final String PATH = "/demo/file";
+
+  /// Several blocks of the played service.
+  private static final int INLINE = 3 * PlayedFiles.BLOCK_BYTES;
+
+  private PlayedCluster cluster;
+
+  @SuppressWarnings("NullAway.Init")
+  InlineContentTest() {}
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster = new PlayedCluster();
+    cluster.files().keepInline(INLINE, INLINE);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static byte[] bytes(int length) {
+    byte[] bytes = new byte[length];
+    new Random(length).nextBytes(bytes);
+    return bytes;
+  }
+
+  private void write(byte[] content) throws SkerryException {
+    CreateOptions options = CreateOptions.defaults().overwriting();
+    try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
+      writer.write(content);
+    }
+  }
+
+  private byte[] read() throws Exception {
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      return reader.stream().readAllBytes();
+    }
+  }
+
+  private int onNodes() {
+    return cluster.storages().get(0).chunks();
+  }
+
+  private List<NewChunk> lastCommit() {
+    List<CommitFileRequest> commits = cluster.files().commits();
+    return commits.get(commits.size() - 1).getChunksList();
+  }
+
+  @Test
+  void smallFilesNeedNoStorageNode() throws Exception {
+    cluster.storages().forEach(storage -> storage.mood(Mood.FAILING));
+    for (int length : new int[] {1, 4_095, 4_096, 4_097, INLINE}) {
+      byte[] content = bytes(length);
+      write(content);
+      assertArrayEquals(content, read());
+      assertEquals(1, lastCommit().size());
+      assertEquals(0, lastCommit().get(0).getReceiptsCount());
+    }
+    assertEquals(0, onNodes());
+  }
+
+  @Test
+  void anyBytesOfOneAreRead() throws Exception {
+    byte[] content = bytes(INLINE);
+    write(content);
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      byte[] middle = new byte[5_000];
+      assertEquals(middle.length, reader.read(4_000, middle, 0, middle.length));
+      assertArrayEquals(Arrays.copyOfRange(content, 4_000, 9_000), middle);
+      ContentLocation location = reader.locations(0, content.length).get(0);
+      assertEquals(List.of(), location.nodes());
+      assertFalse(location.hole(), "who copies data only must not leave it out");
+    }
+  }
+
+  @Test
+  void p4WhatTheServiceGetsIsSealed() throws Exception {
+    byte[] content = new byte[1_000];
+    Arrays.fill(content, (byte) 'x');
+    write(content);
+    assertFalse(lastCommit().get(0).getSealed().toStringUtf8().contains("xxxx"));
+  }
+
+  @Test
+  void largerFilesGoToStorageNodes() throws Exception {
+    byte[] content = bytes(INLINE + 1);
+    write(content);
+    assertArrayEquals(content, read());
+    assertEquals(1, onNodes());
+  }
+
+  @Test
+  void aFileThatGrowsGoesOnAtStorageNodes() throws Exception {
+    byte[] content = bytes(2 * INLINE);
+    CreateOptions options = CreateOptions.defaults().overwriting();
+    try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
+      for (int at = 0; at < content.length; at += 1_024) {
+        writer.write(content, at, 1_024);
+        writer.sync();
+      }
+    }
+    assertArrayEquals(content, read());
+    assertEquals(INLINE / 1_024, onNodes());
+  }
+
+  @Test
+  void whatTheServiceDoesNotKeepAfterAllIsStoredElsewhere() throws Exception {
+    cluster.files().keepInline(INLINE, 0);
+    byte[] content = bytes(5_000);
+    write(content);
+    assertArrayEquals(content, read());
+    assertEquals(3, lastCommit().get(0).getReceiptsCount());
+  }
+
+  @Test
+  void piecesOfWhatTurnsOutLargeAreStoredElsewhere() throws Exception {
+    byte[] head = bytes(100);
+    try (FileEditor editor =
+        cluster.skerry().files().edit(PATH, CreateOptions.defaults().updating())) {
+      editor.write(0, head, 0, head.length);
+      editor.write(1_000_000, head, 0, head.length);
+    }
+    assertEquals(2, onNodes());
+    byte[] content = read();
+    assertArrayEquals(head, Arrays.copyOf(content, head.length));
+    assertArrayEquals(head, Arrays.copyOfRange(content, 1_000_000, content.length));
+  }
+
+  @Test
+  void damagedBytesAreNeverHandedOut() throws Exception {
+    write(bytes(5_000));
+    cluster.files().damageInline();
+    SkerryException refused = assertThrows(SkerryException.class, this::read);
+    assertEquals(ErrorCode.UNAVAILABLE, refused.errorCode());
+    assertTrue(String.valueOf(refused.getMessage()).contains("damaged"), refused.getMessage());
+  }
+}

@@ -1,0 +1,167 @@
+package io.skerry.client.internal.blockcache;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ContentCache;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.client.stats.ContentCacheStatistics;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What was read once need not come from storage nodes again.
+@Timeout(120)
+final class ContentCacheTest {
+  private static final String PATH = "/demo/file";
+  private static final int LENGTH = 3_000_001;
+
+  @TempDir private Path directory;
+  private PlayedCluster cluster;
+  private final byte[] content = new byte[LENGTH];
+
+  @SuppressWarnings("NullAway.Init")
+  ContentCacheTest() {}
+
+  @BeforeEach
+  void start() throws Exception {
+    new Random(1).nextBytes(content);
+    cluster = new PlayedCluster();
+    write();
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void write() throws SkerryException {
+    CreateOptions options = CreateOptions.defaults().overwriting();
+    try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
+      writer.write(content);
+    }
+  }
+
+  private Skerry connect() {
+    ContentCache cache = new ContentCache(directory.resolve("kept"), 64 << 20);
+    return Skerry.connect(cluster.config().withContentCache(cache));
+  }
+
+  private void assertReads(Skerry skerry) throws Exception {
+    try (FileReader reader = skerry.files().open(PATH)) {
+      assertArrayEquals(content, reader.stream().readAllBytes());
+      byte[] some = new byte[70_000];
+      assertEquals(some.length, reader.read(1_234_567, some, 0, some.length));
+      assertArrayEquals(Arrays.copyOfRange(content, 1_234_567, 1_304_567), some);
+    }
+  }
+
+  private List<Path> kept() throws IOException {
+    try (var files = Files.list(directory.resolve("kept"))) {
+      return files.toList();
+    }
+  }
+
+  /// Until everything of the file is kept: writing goes on in the background.
+  private void fill() throws Exception {
+    try (Skerry first = connect()) {
+      await()
+          .until(
+              () -> {
+                long missed = first.contentCache().missedBytes();
+                assertReads(first);
+                return first.contentCache().missedBytes() == missed;
+              });
+      assertTrue(first.contentCache().problem().isEmpty());
+    }
+  }
+
+  private void nodes(Mood mood) {
+    cluster.storages().forEach(storage -> storage.mood(mood));
+  }
+
+  @Test
+  void anotherClientReadsWhatTheFirstHasReadWithoutStorageNodes() throws Exception {
+    fill();
+    nodes(Mood.FAILING);
+    try (Skerry second = connect()) {
+      assertReads(second);
+      ContentCacheStatistics counts = second.contentCache();
+      assertEquals(0, counts.missedBytes());
+      assertTrue(counts.hitBytes() > LENGTH, counts::toString);
+    }
+  }
+
+  @Test
+  void aFileThatWasReplacedIsReadAnew() throws Exception {
+    fill();
+    new Random(2).nextBytes(content);
+    write();
+    try (Skerry second = connect()) {
+      assertReads(second);
+    }
+  }
+
+  @Test
+  void nothingLiesThereThatAnybodyCouldRead() throws Exception {
+    Arrays.fill(content, (byte) 'x');
+    write();
+    fill();
+    String plain = "x".repeat(6);
+    for (Path file : kept()) {
+      assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(plain));
+    }
+  }
+
+  @Test
+  void whatIsDamagedOrCutOffIsFetchedAgain() throws Exception {
+    fill();
+    for (Path file : kept()) {
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[bytes.length / 2] ^= 1;
+      Files.write(file, bytes);
+    }
+    try (Skerry second = connect()) {
+      assertReads(second);
+    }
+    fill();
+    for (Path file : kept()) {
+      Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 5_000));
+    }
+    try (Skerry third = connect()) {
+      assertReads(third);
+    }
+  }
+
+  @Test
+  void aPlaceThatCannotBeUsedIsRefusedAndOneThatGoesAwayHindersNobody() throws Exception {
+    Path file = Files.createFile(directory.resolve("no-directory"));
+    var wrong = cluster.config().withContentCache(new ContentCache(file.resolve("kept"), 64 << 20));
+    assertThrows(IllegalArgumentException.class, () -> Skerry.connect(wrong));
+    try (Skerry first = connect()) {
+      Files.delete(directory.resolve("kept"));
+      assertReads(first);
+      await().until(() -> first.contentCache().problem().isPresent());
+      assertReads(first);
+    }
+  }
+}

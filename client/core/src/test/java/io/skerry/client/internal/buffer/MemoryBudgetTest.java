@@ -1,0 +1,78 @@
+package io.skerry.client.internal.buffer;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+final class MemoryBudgetTest {
+  private static final long CHUNK = 16 << 20;
+  private static final long QUIET = TimeUnit.SECONDS.toNanos(5);
+
+  @Test
+  void whoeverWaitsGoesOnWhileChunksEnd() throws Exception {
+    MemoryBudget budget = new MemoryBudget(4 * CHUNK);
+    long begin = System.nanoTime();
+    long late = begin + TimeUnit.SECONDS.toNanos(9);
+    assertTrue(budget.left(begin, QUIET, late) < 0, "nothing has ended for 9 s");
+    assertTrue(budget.tryTake(CHUNK));
+
+    long before = System.nanoTime();
+    budget.giveBack(CHUNK);
+
+    assertTrue(budget.left(begin, QUIET, before) >= QUIET, "from now on");
+    long forEver = begin + TimeUnit.SECONDS.toNanos(60);
+    assertTrue(budget.left(begin, TimeUnit.HOURS.toNanos(1), forEver) <= 0, "not without end");
+  }
+
+  @Test
+  void whatReadersGiveBackIsNoReasonToWait() {
+    MemoryBudget budget = new MemoryBudget(4 * CHUNK);
+    long begin = System.nanoTime();
+    assertTrue(budget.tryTake(2 << 20));
+
+    budget.giveBack(2 << 20);
+
+    assertEquals(QUIET, budget.left(begin, QUIET, begin));
+  }
+
+  @Test
+  void noMoreThanThereIs() throws Exception {
+    MemoryBudget budget = new MemoryBudget(CHUNK);
+    assertTrue(budget.take(CHUNK, 1));
+    assertFalse(budget.take(1, 1));
+    budget.giveBack(CHUNK);
+    assertTrue(budget.take(1, 1));
+  }
+
+  @Test
+  @Timeout(30)
+  void nobodyWaitsForAWriterThatIsNotAtWork() throws Exception {
+    MemoryBudget budget = new MemoryBudget(CHUNK);
+    assertTrue(new ChunkMemory(budget).tryTake(CHUNK));
+
+    assertFalse(budget.takeFromWriters(1, TimeUnit.HOURS.toMillis(1)));
+  }
+
+  @Test
+  @Timeout(30)
+  void oneThatIsAtWorkIsWaitedFor() throws Exception {
+    MemoryBudget budget = new MemoryBudget(CHUNK);
+    ChunkMemory other = new ChunkMemory(budget);
+    assertTrue(other.tryTake(CHUNK));
+    other.beginWork();
+    FutureTask<Boolean> taken = new FutureTask<>(() -> budget.takeFromWriters(1, 30_000));
+    Thread waiter = new Thread(taken);
+    waiter.start();
+    await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+    other.giveBack();
+
+    assertTrue(taken.get());
+  }
+}

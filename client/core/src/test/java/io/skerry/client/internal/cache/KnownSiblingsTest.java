@@ -1,0 +1,123 @@
+package io.skerry.client.internal.cache;
+
+import static io.skerry.client.internal.cache.Asker.OWN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.types.Name;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// P2: when a client may say by itself that a name is free.
+class KnownSiblingsTest {
+  private static final Duration LIFE = Cacheable.PLACE.life();
+  private static final long LEASE = 7;
+  private static final long MARK = -5;
+
+  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private final AnswerCache cache = new AnswerCache(1 << 20, LIFE, () -> now);
+
+  @BeforeEach
+  void lease() {
+    cache.begun(LEASE, now + Duration.ofHours(1).toNanos());
+  }
+
+  private static RemotePath path(String name) {
+    return new RemotePath("demo", List.of("d", name));
+  }
+
+  private AnswerCache.Question ask() {
+    return cache.ask(OWN.key(stat(path("any").reference())));
+  }
+
+  /// The directory had the name "old" only.
+  private void answer(AnswerCache.Question asked) {
+    Delegated granted = Delegated.newBuilder().setNumber(1).addInodes(MARK).build();
+    Siblings all =
+        Siblings.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
+    cache.placed(
+        asked, Questions.siblings(path("any").reference()).orElseThrow(), all, granted, LIFE);
+    cache.failed(asked);
+  }
+
+  private boolean free(String name) {
+    return cache.find(OWN.key(stat(path(name).reference())), Optional.empty()).isPresent();
+  }
+
+  private Foreseen make(String name) {
+    return cache.foresee(OWN, path(name), OwnChange.Kind.ADDING);
+  }
+
+  @Test
+  void onlyWhileTheNamesAreDelegatedWhateverAgeIsAllowed() {
+    assertEquals(0, make("early").getDirectory());
+    answer(ask());
+    assertTrue(free("new"));
+    assertFalse(free("old"));
+    cache.recall(List.of(MARK));
+    assertFalse(free("new"));
+
+    cache.begun(LEASE + 1, now + 10);
+    answer(ask());
+    assertTrue(free("new"));
+    now += 10;
+    assertFalse(free("new"));
+  }
+
+  @Test
+  void anOwnNameOutlastsEveryAnswerThatWasAskedForBeforeItWasMade() {
+    answer(ask());
+    Foreseen foreseen = make("new");
+    assertEquals(5, foreseen.getDirectory());
+    assertFalse(free("new"));
+    assertEquals(0, make("new").getDirectory(), "the first one would end it for both");
+    now += LIFE.toNanos() / 2;
+    AnswerCache.Question slow = ask();
+    cache.decided(foreseen);
+
+    now += LIFE.toNanos() - 1;
+    answer(slow);
+    assertEquals(5, make("another").getDirectory());
+    assertTrue(free("third"));
+    assertFalse(free("new"));
+
+    now += 2;
+    answer(ask());
+    make("fourth");
+    assertTrue(free("new"), "the service has said so since");
+    assertFalse(free("another"), "it may still be made");
+  }
+
+  @Test
+  void aNameThatIsTakenForAnotherIsNotForeseenSoTheServiceAsksBack() {
+    answer(ask());
+    StatRequest other = stat(path("Aa").reference());
+    assertEquals(Questions.topic(other), Questions.topic(path("BB")));
+    StatReply found =
+        StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
+    Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();
+    cache.answered(cache.ask(OWN.key(other)), found, Optional.of(granted), LIFE);
+
+    StatRequest missing = stat(path("BB").reference());
+    assertTrue(
+        ((StatReply) cache.find(OWN.key(missing), Optional.empty()).orElseThrow()).getAbsent());
+    assertEquals(Foreseen.getDefaultInstance(), make("BB"));
+    assertEquals(Optional.of(found), cache.find(OWN.key(other), Optional.empty()));
+  }
+
+  private static StatRequest stat(FileRef file) {
+    return StatRequest.newBuilder().setFile(file).build();
+  }
+}

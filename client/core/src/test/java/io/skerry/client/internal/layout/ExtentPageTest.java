@@ -1,0 +1,43 @@
+package io.skerry.client.internal.layout;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.internal.crypto.ContentKey;
+import io.skerry.client.internal.crypto.InlineBlocks;
+import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class ExtentPageTest {
+  private static final long STORED = 0;
+  private static final long INLINE = 10;
+  private static final long HOLE = 20;
+
+  @Test
+  void onlyWhatStorageNodesHaveIsAskedForAgainBeforeGrantsExpire() {
+    assertTrue(aged(0).covers(STORED));
+
+    assertFalse(aged(21).covers(STORED));
+    assertTrue(aged(21).covers(INLINE));
+    assertTrue(aged(21).covers(HOLE));
+    assertFalse(aged(0).expired().covers(INLINE));
+  }
+
+  private static ExtentPage aged(int seconds) {
+    PlacedChunk stored = PlacedChunk.nowhere(ChunkId.of(1, 1, 1));
+    PlacedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
+    ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
+    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
+    extents.put(STORED, new PlacedExtent(STORED, 10, 0, 10, stored, key, 4096));
+    extents.put(INLINE, new PlacedExtent(INLINE, 10, 0, 10, inline, key, 4096));
+    long granted = ElapsedTime.nanos() - TimeUnit.SECONDS.toNanos(seconds);
+    return new ExtentPage(0, 30, extents, granted, List.of(), ByteString.EMPTY, 0);
+  }
+}

@@ -1,0 +1,55 @@
+package io.skerry.client.internal.layout;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.skerry.client.internal.crypto.ContentKey;
+import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.proto.types.ChunkId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// A file whose every byte is an extent.
+class ExtentPagesTest {
+  private final ExtentPages pages = new ExtentPages();
+
+  private ExtentPage load(long from) {
+    int count = pages.wantedAt(from);
+    PlacedChunk chunk = PlacedChunk.nowhere(new ChunkId(1, 1));
+    ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
+    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
+    for (long at = from; at < from + count; at++) {
+      extents.put(at, new PlacedExtent(at, 1, 0, 1, chunk, key, 1));
+    }
+    ExtentPage page =
+        new ExtentPage(from, from + count, extents, 0, List.of(), ByteString.EMPTY, 0);
+    pages.keep(page);
+    return page;
+  }
+
+  @Test
+  void whoReadsOnGetsMoreEachTimeAndWhoJumpsAFew() {
+    List<Integer> sizes = new ArrayList<>();
+    for (long at = 500; sizes.size() < 4; at += sizes.get(sizes.size() - 1)) {
+      sizes.add(load(at).extents().size());
+    }
+    assertEquals(List.of(64, 256, 1_024, 1_024), sizes);
+    assertEquals(64, pages.wantedAt(0));
+  }
+
+  @Test
+  void theOldestPagesGoAndDoNotComeBackByTheirRenewal() {
+    ExtentPage oldest = load(0);
+    for (int i = 1; i <= 64; i++) {
+      load(i * 1_000L);
+    }
+    pages.replace(oldest, oldest.expired());
+
+    assertEquals(64, pages.all(page -> true).size());
+    assertTrue(pages.first(page -> page.reaches(0)).isEmpty());
+  }
+}

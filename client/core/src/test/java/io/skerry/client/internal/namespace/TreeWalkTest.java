@@ -1,0 +1,172 @@
+package io.skerry.client.internal.namespace;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.TreeEntry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Walks through regular trees of directories whose names are numbers.
+final class TreeWalkTest {
+  private static final int ALL = Integer.MAX_VALUE;
+
+  private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
+  private final Queue<Runnable> queued = new ArrayDeque<>();
+  private final Set<String> closed = new HashSet<>();
+  private int firstName;
+  private int pageSize = 4_000;
+
+  @Test
+  void whateverItsThreadsDoItGivesTheSameAndAsksForEachPageOnce() throws Exception {
+    pageSize = 3;
+    List<String> plain = paths(walk(1, queued::add, 7, 5, 4));
+    assertEquals(7 + 35 + 140, Set.copyOf(plain).size());
+    assertEquals(List.of("/0", "/0/0", "/0/0/0", "/0/0/1"), plain.subList(0, 4));
+    assertEquals(0, queued.size());
+    int pages = asked.size();
+    Executor refusing =
+        task -> {
+          throw new RejectedExecutionException();
+        };
+    for (Executor threads : List.of(TreeWalk.THREADS, queued::add, refusing)) {
+      asked.clear();
+      assertEquals(plain, paths(walk(ALL, threads, 7, 5, 4)));
+      assertEquals(pages, asked.size());
+    }
+  }
+
+  @Test
+  void itGoesAheadInDepthTooAndNoDeeperThanWanted() throws Exception {
+    walk(3, queued::add, 2, 2, 2);
+    runQueued();
+    assertEquals(Set.of("", "/0", "/1", "/0/0", "/0/1", "/1/0", "/1/1"), Set.copyOf(asked));
+  }
+
+  @Test
+  void p7AWalkThatIsLeftStopsSoonerTheSoonerItIsLeft() throws Exception {
+    Iterator<TreeEntry> top = walk(ALL, queued::add, 3_000);
+    runQueued();
+    assertEquals(1 + TreeWalk.CALLS_MAX, asked.size());
+    enter(top, 100);
+    assertEquals(1 + 100 + TreeWalk.PAGES_MAX, asked.size());
+  }
+
+  @Test
+  void p7FewLargePagesAreHeldAndNoneThatWerePassedOver() throws Exception {
+    Iterator<TreeEntry> top = walk(2, queued::add, 500, 1_000);
+    enter(top, 50);
+    assertTrue(asked.size() <= 1 + 50 + TreeWalk.HELD_MAX / 1_000 + TreeWalk.CALLS_MAX);
+    IntStream.range(0, 200).forEach(i -> top.next());
+    enter(top, 1);
+    assertTrue(asked.contains("/265") && !asked.contains("/200"), asked.toString());
+  }
+
+  @Test
+  void aFailureIsToldAtItsDirectoryIfItLasts() throws Exception {
+    closed.addAll(List.of("/0", "/1"));
+    Iterator<TreeEntry> top = walk(ALL, queued::add, 3, 1);
+    runQueued();
+    closed.remove("/0");
+    assertEquals(List.of("/0/0"), paths(top.next().entries()));
+    assertEquals("/1", assertThrows(SkerryException.class, top.next()::entries).path());
+    assertEquals(List.of("/2", "/2/0"), paths(top));
+  }
+
+  @Test
+  void aDirectoryThatIsListedAgainDoesNotMixUpItsEntries() throws Exception {
+    TreeEntry twice = walk(ALL, queued::add, 1, 2, 2).next();
+    twice.entries();
+    runQueued();
+    firstName = 1;
+
+    assertEquals(List.of("/0/1", "/0/1/1"), paths(twice.entries()));
+  }
+
+  private void enter(Iterator<TreeEntry> entries, int count) throws SkerryException {
+    for (int i = 0; i < count; i++) {
+      entries.next().entries();
+      runQueued();
+    }
+  }
+
+  private void runQueued() {
+    queued.removeIf(task -> ((Future<?>) task).isDone()); // by the walk itself
+    while (!queued.isEmpty()) {
+      assertTrue(queued.size() <= TreeWalk.CALLS_MAX);
+      queued.remove().run();
+    }
+  }
+
+  private static List<String> paths(Iterator<TreeEntry> entries) throws SkerryException {
+    List<String> paths = new ArrayList<>();
+    while (entries.hasNext()) {
+      TreeEntry entry = entries.next();
+      paths.add(entry.status().path());
+      paths.addAll(paths(entry.entries()));
+    }
+    return paths;
+  }
+
+  /// @param widths entries of a directory, for each level
+  private Iterator<TreeEntry> walk(int levels, Executor threads, int... widths)
+      throws SkerryException {
+    return new TreeWalk((path, after) -> page(path, after, widths), levels, threads).begin("");
+  }
+
+  private DirectoryPage page(String path, String after, int... widths) throws SkerryException {
+    asked.add(path);
+    if (closed.contains(path)) {
+      throw new SkerryException(ErrorCode.PERMISSION_DENIED, path, "closed");
+    }
+    int depth = (int) path.chars().filter(c -> c == '/').count();
+    int width = depth < widths.length ? widths[depth] : 0;
+    int from = after.isEmpty() ? firstName : Integer.parseInt(after) + 1;
+    int to = Math.min(width, from + pageSize);
+    List<FileStatus> entries =
+        IntStream.range(from, to).mapToObj(i -> directory(path, String.valueOf(i))).toList();
+    return new DirectoryPage(entries, to < width, String.valueOf(to - 1));
+  }
+
+  private static FileStatus directory(String in, String name) {
+    Instant time = Instant.EPOCH;
+    return new FileStatus(
+        in + '/' + name,
+        name,
+        FileType.DIRECTORY,
+        0,
+        "",
+        "",
+        0,
+        0,
+        0,
+        1,
+        time,
+        time,
+        time,
+        0,
+        Optional.empty(),
+        0,
+        0,
+        false,
+        0);
+  }
+}

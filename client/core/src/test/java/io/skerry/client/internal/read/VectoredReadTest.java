@@ -1,0 +1,115 @@
+package io.skerry.client.internal.read;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.ReadRange;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class VectoredReadTest {
+  private static final String PATH = "/demo/file";
+  private static final int SIZE = 3_000_000;
+
+  private final byte[] content = new byte[SIZE];
+  private PlayedCluster cluster;
+
+  @BeforeEach
+  void write() throws Exception {
+    cluster = new PlayedCluster();
+    new Random(1).nextBytes(content);
+    try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
+      writer.write(content);
+    }
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    cluster.close();
+  }
+
+  @Test
+  void rangesOfAnySizeAndOrderAreFilled() throws Exception {
+    Random random = new Random(2);
+    List<ReadRange> ranges = new ArrayList<>();
+    ranges.add(new ReadRange(0, ByteBuffer.allocate(SIZE)));
+    ranges.add(new ReadRange(SIZE, ByteBuffer.allocate(0)));
+    for (int i = 0; i < 30; i++) {
+      int length = random.nextInt(1 << random.nextInt(21));
+      ByteBuffer slice = ByteBuffer.allocate(i + length).position(i).slice();
+      ranges.add(new ReadRange(random.nextInt(SIZE - length), slice));
+    }
+
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      reader.read(ranges);
+    }
+
+    for (ReadRange range : ranges) {
+      ByteBuffer wanted = ByteBuffer.wrap(content, (int) range.position(), range.target().limit());
+      assertEquals(wanted, range.target().flip(), "at " + range.position());
+    }
+  }
+
+  @Test
+  void aRangeBehindTheEndIsRefusedBeforeAnythingIsRead() throws Exception {
+    List<ReadRange> ranges =
+        List.of(
+            new ReadRange(0, ByteBuffer.allocate(10)),
+            new ReadRange(SIZE - 9, ByteBuffer.allocate(10)));
+
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      SkerryException refusal = assertThrows(SkerryException.class, () -> reader.read(ranges));
+      assertEquals(ErrorCode.OUT_OF_RANGE, refusal.errorCode());
+    }
+    assertEquals(0, reads());
+  }
+
+  @Test
+  void noRangeWaitsForTheAnswerToAnother() throws Exception {
+    List<ReadRange> ranges =
+        IntStream.range(0, 4)
+            .mapToObj(i -> new ReadRange(i * 131_072L, ByteBuffer.allocate(100)))
+            .toList();
+    cluster.storages().forEach(storage -> storage.mood(Mood.SILENT));
+
+    FutureTask<Boolean> read;
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      read =
+          new FutureTask<>(
+              () -> {
+                reader.read(ranges);
+                return true;
+              });
+      new Thread(read).start();
+      // One range is asked of three nodes, and again only when all have been silent for 5 s.
+      await().atMost(Duration.ofSeconds(5)).until(() -> reads() >= ranges.size());
+    }
+
+    assertThrows(ExecutionException.class, read::get);
+    ranges.forEach(range -> assertEquals(0, range.target().position()));
+  }
+
+  private int reads() {
+    return cluster.storages().stream().mapToInt(PlayedStorage::reads).sum();
+  }
+}

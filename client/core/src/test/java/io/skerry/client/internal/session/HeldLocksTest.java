@@ -1,0 +1,77 @@
+package io.skerry.client.internal.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.LockSpec;
+import io.skerry.client.internal.rpc.CallFailedException;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// What a client believes of its locks.
+final class HeldLocksTest {
+  private static final HeldLocks.FileId FILE = new HeldLocks.FileId("demo", 7);
+  private static final LockSpec FIRST = LockSpec.exclusive(0, 10).ownedBy(5);
+  private static final LockSpec SECOND = LockSpec.exclusive(20, 10).ownedBy(5);
+  private static final HeldLocks.Owner OWNER = HeldLocks.Owner.of(FIRST);
+
+  private final HeldLocks held = new HeldLocks();
+
+  private void ask(boolean first, boolean second) throws CallFailedException {
+    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ false)) {
+      held.asks(use, OWNER);
+      held.asks(use, OWNER);
+      held.answered(use, SECOND, second);
+      held.answered(use, FIRST, first);
+    }
+  }
+
+  private void release(LockSpec spec) throws CallFailedException {
+    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ true)) {
+      held.released(use, spec, /* all= */ false);
+    }
+  }
+
+  @Test
+  void aRefusalOfOneThreadLeavesWhatAnotherWasGranted() throws CallFailedException {
+    ask(/* first= */ false, /* second= */ false);
+    assertFalse(held.has(FILE, OWNER));
+    ask(/* first= */ false, /* second= */ true);
+    assertTrue(held.has(FILE, OWNER));
+  }
+
+  @Test
+  void aFileIsFencedUntilEveryLostRangeIsGivenUp() throws CallFailedException {
+    ask(/* first= */ true, /* second= */ true);
+    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ false)) {
+      use.lost();
+    }
+    release(FIRST);
+    assertThrows(CallFailedException.class, () -> held.use("demo", 7));
+    release(SECOND);
+    assertEquals(Optional.empty(), held.use("demo", 7));
+  }
+
+  @Test
+  void rangesAreEmptyWhenTheirBytesAre() {
+    Random random = new Random(3);
+    LockedRanges ranges = new LockedRanges();
+    BitSet model = new BitSet();
+    for (int step = 0; step < 20_000; step++) {
+      int first = random.nextInt(8);
+      int last = first + random.nextInt(4);
+      boolean adds = random.nextInt(5) == 0;
+      model.set(first, last + 1, adds);
+      if (adds) {
+        ranges.add(first, last);
+      } else {
+        ranges.remove(first, last);
+      }
+      assertEquals(model.isEmpty(), ranges.isEmpty(), "step " + step);
+    }
+  }
+}

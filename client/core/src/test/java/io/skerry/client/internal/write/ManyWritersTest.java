@@ -1,0 +1,133 @@
+package io.skerry.client.internal.write;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.rpc.CommitFileRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// More writers than a client has memory for whole chunks: 4 MiB, and chunks of one.
+@Timeout(120)
+final class ManyWritersTest {
+  private static final String PATH = "/demo/file";
+  private static final int CHUNK = 1 << 20;
+
+  private final PlayedCluster cluster = new PlayedCluster();
+  private final byte[] content = new byte[CHUNK];
+
+  ManyWritersTest() throws Exception {
+    cluster.files().longChunks();
+    new Random(1).nextBytes(content);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private FileWriter create() throws SkerryException {
+    return cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting());
+  }
+
+  private List<FileWriter> begun(int writers, int bytes) throws SkerryException {
+    List<FileWriter> open = new ArrayList<>();
+    for (int i = 0; i < writers; i++) {
+      open.add(create());
+      open.get(i).write(content, 0, bytes);
+    }
+    return open;
+  }
+
+  private int chunksOfLastCommit() {
+    List<CommitFileRequest> commits = cluster.files().commits();
+    return commits.get(commits.size() - 1).getChunksCount();
+  }
+
+  private int chunksOfNewFile() throws SkerryException {
+    try (FileWriter writer = create()) {
+      writer.write(content);
+    }
+    return chunksOfLastCommit();
+  }
+
+  @Test
+  void aWriterTakesLittleMoreThanItHasWritten() throws Exception {
+    for (FileWriter writer : begun(12, 300_000)) {
+      writer.close();
+      assertEquals(1, chunksOfLastCommit());
+    }
+  }
+
+  @Test
+  void idleOnesGiveTheirMemoryBackAndLoseNothing() throws Exception {
+    int begun = 400_000;
+    chunksOfNewFile(); // who makes a file insists on being its only writer
+    List<FileWriter> idle = begun(16, begun);
+
+    await().atMost(Duration.ofSeconds(30)).until(() -> chunksOfNewFile() == 1);
+
+    assertTrue(
+        cluster.files().commits().stream()
+            .allMatch(
+                commit -> commit.getChunksList().stream().noneMatch(c -> c.getLength() == begun)),
+        "nothing of theirs is committed");
+    for (FileWriter writer : idle) {
+      writer.write(content, begun, CHUNK - begun);
+      writer.close();
+      try (FileReader reader = cluster.skerry().files().open(PATH)) {
+        assertArrayEquals(content, reader.stream().readAllBytes());
+      }
+    }
+  }
+
+  @Test
+  void anOutageWhileOneIsIdleCostsHimNothing() throws Exception {
+    int begun = 400_000;
+    chunksOfNewFile();
+    cluster.storages().forEach(storage -> storage.mood(Mood.FAILING));
+    List<FileWriter> idle = begun(16, begun);
+    for (int round = 0;
+        round < 3;
+        round++) { // each takes a call's time: they get idle, tried, given up
+      assertThrows(SkerryException.class, this::chunksOfNewFile);
+    }
+    cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
+
+    for (FileWriter writer : idle) {
+      writer.write(content, begun, CHUNK - begun);
+      writer.close();
+    }
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      assertArrayEquals(content, reader.stream().readAllBytes());
+    }
+  }
+
+  @Test
+  void whatCoversTooMuchIsCommittedInParts() throws Exception {
+    cluster.files().takeChunks(2);
+    try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
+      for (int i = 0; i < 5; i++) {
+        writer.write(content);
+      }
+    }
+    assertEquals(3, cluster.files().commits().size());
+    try (FileReader reader = cluster.skerry().files().open(PATH)) {
+      assertEquals(5 * CHUNK, reader.stream().readAllBytes().length);
+    }
+  }
+}

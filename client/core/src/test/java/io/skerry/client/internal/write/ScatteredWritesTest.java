@@ -1,0 +1,200 @@
+package io.skerry.client.internal.write;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.played.PlayedStorage;
+import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.proto.rpc.CommitFileRequest;
+import io.skerry.proto.rpc.Extent;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.OpenFileReply;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Short writes at many places share chunks, and reads between them commit only if they must.
+@Timeout(120)
+final class ScatteredWritesTest {
+  private static final String PATH = "/demo/file";
+  private static final int PAGE = 8_192;
+
+  private final PlayedCluster cluster = new PlayedCluster();
+  private final Random random = new Random(3);
+  private byte[] expected = new byte[0];
+
+  ScatteredWritesTest() throws Exception {}
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private FileEditor edit() throws SkerryException {
+    return cluster.skerry().files().edit(PATH, CreateOptions.defaults().updating());
+  }
+
+  private void write(FileEditor editor, int place, int length) throws SkerryException {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    editor.write(place, bytes, 0, length);
+    expected = Arrays.copyOf(expected, Math.max(expected.length, place + length));
+    System.arraycopy(bytes, 0, expected, place, length);
+  }
+
+  private void assertReads(FileEditor editor, int place, int length) throws SkerryException {
+    byte[] read = new byte[length];
+    assertEquals(length, editor.read(place, read, 0, length));
+    assertArrayEquals(Arrays.copyOfRange(expected, place, place + length), read);
+  }
+
+  private List<NewChunk> chunks() {
+    return cluster.files().commits().stream().flatMap(it -> it.getChunksList().stream()).toList();
+  }
+
+  private static int extents(CommitFileRequest commit) {
+    return commit.getChunksList().stream().mapToInt(chunk -> 1 + chunk.getJumpsCount()).sum();
+  }
+
+  @Test
+  void pagesFillFrames() throws Exception {
+    try (FileEditor editor = edit()) {
+      for (int page = 0; page < 70; page++) {
+        write(editor, page * 37 % 70 * 2 * PAGE, PAGE);
+        write(editor, page, 0);
+      }
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(List.of(31, 31, 5), chunks().stream().map(NewChunk::getJumpsCount).toList());
+  }
+
+  @Test
+  void aChunkThatHasJumpedStaysShort() throws Exception {
+    cluster.files().longChunks();
+    try (FileEditor editor = edit()) {
+      write(editor, 0, 1);
+      for (int page = 1; page <= 100; page++) {
+        write(editor, page * PAGE, PAGE);
+      }
+      write(editor, 2, 1);
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(
+        List.of(32 * PAGE, 68 * PAGE + 1, 1), chunks().stream().map(NewChunk::getLength).toList());
+  }
+
+  @Test
+  void p1AChunkThatIsStoredAgainKeepsItsJumps() throws Exception {
+    List<PlayedStorage> failing = cluster.storages().subList(0, 2);
+    failing.forEach(node -> node.mood(Mood.FAILING));
+    try (FileEditor editor = edit()) {
+      for (int page = 0; page < 33; page++) {
+        write(editor, 2 * page * PAGE, PAGE); // the last one sends the others on their way
+      }
+      await().until(() -> failing.stream().allMatch(node -> node.refused() > 0));
+      failing.forEach(node -> node.mood(Mood.WELL));
+
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(31, chunks().get(0).getJumpsCount());
+    assertTrue(chunks().get(0).getChunk().getLow() > 1);
+  }
+
+  @Test
+  void jumpsCountTowardsTheSizeOfACommit() throws Exception {
+    try (FileEditor editor = edit()) {
+      for (int i = 0; i < 2_500; i++) {
+        write(editor, 2 * i, 1);
+      }
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(
+        List.of(2_001, 499),
+        cluster.files().commits().stream().map(ScatteredWritesTest::extents).toList());
+  }
+
+  @Test
+  void aFileThatOutgrowsTheMetadataByAJumpLiesOnNodes() throws Exception {
+    cluster.files().keepInline(1_000, 1_000);
+    try (FileEditor editor = edit()) {
+      write(editor, 0, 10);
+      write(editor, 20, 10);
+      write(editor, 5_000, 10);
+      write(editor, 40, 10);
+      assertReads(editor, 0, expected.length);
+    }
+
+    assertEquals(List.of(0, 0, 1), chunks().stream().map(NewChunk::getJumpsCount).toList());
+    assertEquals(List.of(), chunks().stream().filter(it -> !it.getSealed().isEmpty()).toList());
+  }
+
+  @Test
+  void onlyReadsOfWhatWasWrittenOrBehindTheEndCommit() throws Exception {
+    try (FileEditor editor = edit()) {
+      write(editor, 10 * PAGE, PAGE);
+      editor.sync();
+
+      write(editor, PAGE, PAGE);
+      assertReads(editor, 0, PAGE);
+      assertReads(editor, 2 * PAGE, 9 * PAGE);
+      assertEquals(1, cluster.files().commits().size());
+      assertReads(editor, 1, PAGE);
+      assertEquals(2, cluster.files().commits().size());
+
+      write(editor, 20 * PAGE, PAGE);
+      assertReads(editor, 10 * PAGE + 1, PAGE);
+      assertEquals(3, cluster.files().commits().size());
+    }
+  }
+
+  @Test
+  void p2WhatAWriteHadToCommitIsRead() throws Exception {
+    try (FileEditor editor = edit()) {
+      write(editor, 10 * PAGE, PAGE);
+      assertReads(editor, 0, PAGE);
+
+      write(editor, 0, PAGE);
+      write(editor, 2 * PAGE, PAGE);
+      write(editor, 2 * PAGE, PAGE);
+
+      assertReads(editor, 0, PAGE);
+      assertEquals(2, cluster.files().commits().size());
+    }
+  }
+
+  @Test
+  void aCommitThatWasPutOffDoesNotLeaveTheEditorOnAVersionThatIsGone() throws Exception {
+    try (FileEditor editor = edit()) {
+      for (int page = 0; page < 10; page++) {
+        write(editor, 2 * page * PAGE, PAGE);
+      }
+      cluster.files().answerOpens(ScatteredWritesTest::firstExtent);
+      assertReads(editor, 0, PAGE);
+      try (FileEditor other = edit()) {
+        write(other, 15 * PAGE, PAGE);
+      }
+
+      write(editor, PAGE, PAGE);
+
+      assertReads(editor, 18 * PAGE, PAGE);
+    }
+  }
+
+  private static OpenFileReply.Builder firstExtent(OpenFileReply.Builder all) {
+    Extent first = all.getExtents(0);
+    return all.setMoreExtents(all.getExtentsCount() > 1).clearExtents().addExtents(first);
+  }
+}
