@@ -1,66 +1,66 @@
-# Alerts for Prometheus (rule_files). They expect the scrape configuration of deploy/README.md:
-# job "skerry", every status port of every machine, each with the label "machine", all in one Prometheus.
+# Prometheus alerting rules; list this file under rule_files. One Prometheus server must scrape
+# every status port in a job named "skerry", with a "machine" label on each target.
 groups:
   - name: skerry
     rules:
-      - alert: SkerryFailed
+      - alert: SkerryClusterFailed
         expr: max(skerry_health_status) == 2
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Some files cannot be read or written"
-          description: "skerry health says which, and what to do."
+          description: "Run 'skerry health' for the cause and the recommended action."
 
-      - alert: SkerryGroupWithoutLeader
-        expr: max by (group) (skerry_group_leading) == 0
+      - alert: SkerryRaftNoLeader
+        expr: max by (group) (skerry_raft_is_leader) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Metadata group {{ $labels.group }} has no leader"
-          description: "Its namespaces can be neither read nor changed. Start the metadata servers that are down: skerry node list."
+          description: "Its namespaces are unavailable. Restore the quorum by starting the metadata servers that are down."
 
       - alert: SkerryServerDown
         expr: up{job="skerry"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.machine }} ({{ $labels.instance }}) does not answer"
-          description: "The others go on. skerry health says what is missing."
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) is unreachable"
+          description: "Check the server's process and log. Run 'skerry health' to see the impact."
 
-      - alert: SkerryDegraded
+      - alert: SkerryClusterDegraded
         expr: max(skerry_health_status) == 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "Something has been missing for an hour"
-          description: "skerry health names them, what the cluster does about each, and what you should do."
+          summary: "The cluster has been degraded for an hour"
+          description: "Run 'skerry health' for the problems and the recommended actions."
 
-      - alert: SkerryCopiesMissing
-        expr: max(skerry_health_debts) > 0
+      - alert: SkerryReplicasMissing
+        expr: max(skerry_replicas_missing) > 0
         for: 6h
         labels: {severity: warning}
         annotations:
-          summary: "Copies have been missing for six hours"
-          description: "skerry health says which storage node should make them."
+          summary: "Replicas have been missing for six hours"
+          description: "Run 'skerry health' to see which storage nodes have pending repairs."
 
-      - alert: SkerryNoRoom
+      - alert: SkerryStorageLowFreeSpace
         expr: skerry_storage_disk_free_bytes / skerry_storage_disk_capacity_bytes < 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.machine }} ({{ $labels.instance }}) has less than a tenth of its room left"
-          description: "Add a storage node, or delete something: skerry node list."
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) has less than 10% free space"
+          description: "Add a storage node or delete data. Run 'skerry node list' to see the free space of each node."
 
-      - alert: SkerryDamage
-        expr: increase(skerry_storage_scrub_damaged_total[1d]) > 0
+      - alert: SkerryStorageCorruption
+        expr: increase(skerry_storage_scrub_corrupt_replicas_total[1d]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The disk of {{ $labels.machine }} ({{ $labels.instance }}) has lost something"
-          description: "Good copies take its place by themselves. Where it happens again, replace the disk."
+          summary: "The scrubber found corrupt replicas on {{ $labels.machine }} ({{ $labels.instance }})"
+          description: "They are repaired automatically from healthy replicas. Replace the disk if this recurs."
 
-      - alert: SkerryDiskLost
-        expr: skerry_storage_disks_lost > 0
+      - alert: SkerryStorageDiskFailed
+        expr: skerry_storage_disks_failed > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.machine }} ({{ $labels.instance }}) has left out one of its disks"
-          description: "skerry health says which and why. Replace it, and start the node again."
+          summary: "A disk of {{ $labels.machine }} ({{ $labels.instance }}) has failed"
+          description: "Run 'skerry health' to identify the disk. Replace it and restart the node."

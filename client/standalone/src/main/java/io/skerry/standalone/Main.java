@@ -5,7 +5,7 @@ import io.skerry.cli.dev.DirectoryOption;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Shell;
-import io.skerry.daemon.runtime.Shortage;
+import io.skerry.daemon.runtime.Daemon;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalNode;
 import io.skerry.localcluster.StandaloneDirectory;
@@ -13,8 +13,6 @@ import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
-import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -98,11 +96,7 @@ public final class Main {
       throw Failure.usage("specify the server's directory with --dir DIR");
     }
     System.setProperty(HeapBudget.SHARES, "3");
-    SLF4JBridgeHandler.removeHandlersForRootLogger();
-    SLF4JBridgeHandler.install();
-    Shortage.endWithoutThreads(
-        (thread, failure) ->
-            LoggerFactory.getLogger(Main.class).error("thread {} died", thread.getName(), failure));
+    Daemon.prepareProcess();
     LocalCluster cluster = DirectoryOption.cluster(shell, directory);
     StandaloneServer opened =
         new StandaloneServer(

@@ -5,6 +5,7 @@ import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalNode;
@@ -12,9 +13,7 @@ import io.skerry.localcluster.ServerRole;
 import io.skerry.localcluster.StandaloneDirectory;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
-import io.skerry.metadata.server.Refusal;
 import io.skerry.storage.server.StorageServer;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.worker.WorkerServer;
 import java.io.IOException;
 import java.time.Clock;
@@ -85,10 +84,7 @@ public final class StandaloneServer implements AutoCloseable {
           worker.awaitReady();
         }
       }
-    } catch (ConfigException
-        | Refusal
-        | StartRefusedException
-        | io.skerry.worker.StartRefusedException e) {
+    } catch (ConfigException | StartRefusedException e) {
       if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
         throw Failure.of(node.name() + ": " + e.getMessage());
       }
@@ -97,7 +93,7 @@ public final class StandaloneServer implements AutoCloseable {
     }
   }
 
-  private void startMetadata(LocalNode node) throws Refusal {
+  private void startMetadata(LocalNode node) throws StartRefusedException {
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     MetadataServer server =
         MetadataServer.start(

@@ -2,6 +2,8 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.heartbeat.HeartbeatSource;
+import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.membership.ServerReports;
 import io.skerry.metadata.membership.ServerReports.Answer.Elsewhere;
@@ -17,27 +19,19 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Heartbeats of a metadata server to the leader of group 0, over the connections that Raft uses.
 public final class LeaderLine implements ServerReports.Line {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderLine.class);
   private static final long PATIENCE_MILLIS = 2_000;
 
-  private final long process = new SecureRandom().nextLong();
   private final Self self;
   private final Function<String, Channel> channels;
-  private final CertificateRenewal certificate;
-  private final InstantSource clock;
+  private final HeartbeatSource source;
 
   /// Who this server is.
   ///
@@ -59,8 +53,10 @@ public final class LeaderLine implements ServerReports.Line {
       InstantSource clock) {
     this.self = self;
     this.channels = channels;
-    this.certificate = certificate;
-    this.clock = clock;
+    var profile =
+        new NodeProfile(
+            self.cluster(), Role.METADATA, self.node(), self.site(), self.rack(), self.address());
+    this.source = new HeartbeatSource(profile, certificate, clock);
   }
 
   @Override
@@ -75,7 +71,7 @@ public final class LeaderLine implements ServerReports.Line {
       if (incompatible.isPresent()) {
         return new Refused(incompatible.get());
       }
-      renew(reply.getCertificateChain());
+      source.renewCertificate(reply);
       return reply.getRemoved() ? new Removed() : answer(reply);
     } catch (StatusRuntimeException e) {
       Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
@@ -91,16 +87,6 @@ public final class LeaderLine implements ServerReports.Line {
     }
   }
 
-  private void renew(String chain) {
-    try {
-      if (certificate.take(chain)) {
-        LOG.atInfo().addKeyValue("until", certificate.ends()).log("certificate renewed");
-      }
-    } catch (GeneralSecurityException | IOException e) {
-      LOG.atError().addKeyValue("why", e.toString()).log("certificate not renewed");
-    }
-  }
-
   private static ServerReports.Answer answer(HeartbeatReply reply) {
     return reply.getKeyCheck().isEmpty()
         ? new Heard(reply.getTimeMillis(), Set.copyOf(reply.getUnfitServersList()))
@@ -108,15 +94,8 @@ public final class LeaderLine implements ServerReports.Line {
   }
 
   private HeartbeatRequest request(ServerReports.Report report) {
-    return HeartbeatRequest.newBuilder()
-        .setFormatLevel(FormatLevel.supported())
-        .setProcess(process)
-        .setCluster(self.cluster())
-        .setName(self.node())
-        .setRole(Role.METADATA.word())
-        .setSite(self.site())
-        .setRack(self.rack())
-        .setAddress(self.address())
+    return source
+        .newRequest()
         .setJoinAddress(self.joinAddress())
         .setLearner(self.learner())
         .setStopping(report.stopping())
@@ -124,9 +103,6 @@ public final class LeaderLine implements ServerReports.Line {
         .setStarting(!report.member())
         .setCapacityBytes(report.disk().capacityBytes())
         .setFreeBytes(report.disk().freeBytes())
-        .setClockMillis(clock.millis())
-        .setCertificateEndsMillis(certificate.ends().toEpochMilli())
-        .setCertificate(certificate.offer())
         .addAllMasterKeys(report.keys().masters())
         .setMasterVersion(report.keys().version())
         .setKeyProblem(report.keys().problem())

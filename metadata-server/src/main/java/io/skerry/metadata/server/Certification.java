@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -34,34 +35,35 @@ public record Certification(String role, String name, Path folder) {
   public void write(Path masterKey, Path data) throws IOException {
     try {
       run(masterKey, data, InstantSource.system());
-    } catch (Refusal e) {
+    } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
   }
 
   /// @param data directory of a metadata server that does not run
-  /// @throws Refusal if nothing was written
-  void run(Path masterKey, Path data, InstantSource clock) throws Refusal {
+  /// @throws StartRefusedException if nothing was written
+  void run(Path masterKey, Path data, InstantSource clock) throws StartRefusedException {
     if (Files.exists(folder) || folder.startsWith(data)) {
-      throw new Refusal(folder + ": name a new directory outside of " + data);
+      throw new StartRefusedException(folder + ": name a new directory outside of " + data);
     }
     try {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
       Salvage.withRoot(data, Directories.parent(folder), root -> issue(root, keys, clock));
     } catch (IOException | KeyServiceException | StoreFailedException e) {
-      throw new Refusal("no certificate was written: " + e, e);
+      throw new StartRefusedException("no certificate was written: " + e, e);
     }
   }
 
   private void issue(StateReader root, KeyRing keys, InstantSource clock)
-      throws IOException, Refusal {
+      throws IOException, StartRefusedException {
     String cluster =
         root.get(ClusterIdentity.only())
-            .orElseThrow(() -> new Refusal("this server has never had the rows of group 0"))
+            .orElseThrow(
+                () -> new StartRefusedException("this server has never had the rows of group 0"))
             .cluster();
     Secret key = newest(root, Secret.Kind.AUTHORITY_KEY);
     if (!keys.unwraps(newest(root, Secret.Kind.MAC).wrapped())) {
-      throw new Refusal("the master key is not that of cluster " + cluster);
+      throw new StartRefusedException("the master key is not that of cluster " + cluster);
     }
     boolean admin = role.equals(Role.ADMIN.word());
     List<String> hosts = admin ? administrator(root) : server(root);
@@ -72,7 +74,8 @@ public record Certification(String role, String name, Path folder) {
       new ServerFolders(new SecureRandom(), clock)
           .writeIdentity(folder, identity, authority, hosts);
     } catch (GeneralSecurityException e) {
-      throw new Refusal("the cluster's authority cannot be used: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          "the cluster's authority cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -81,19 +84,20 @@ public record Certification(String role, String name, Path folder) {
   }
 
   /// @return the hosts that his certificate names
-  private List<String> administrator(StateReader root) throws Refusal {
+  private List<String> administrator(StateReader root) throws StartRefusedException {
     if (root.get(User.key(name)).isEmpty()) {
-      throw new Refusal("the cluster has no user \"" + name + '"');
+      throw new StartRefusedException("the cluster has no user \"" + name + '"');
     }
     return List.of();
   }
 
   /// @return the hosts that its certificate names
-  private List<String> server(StateReader root) throws Refusal {
+  private List<String> server(StateReader root) throws StartRefusedException {
     return root.scan(Peer.all(), Integer.MAX_VALUE).stream()
         .filter(peer -> peer.name().equals(name) && peer.present())
         .map(peer -> List.of(HostPort.parse(peer.address()).host()))
         .findFirst()
-        .orElseThrow(() -> new Refusal("the cluster has no metadata server \"" + name + '"'));
+        .orElseThrow(
+            () -> new StartRefusedException("the cluster has no metadata server \"" + name + '"'));
   }
 }

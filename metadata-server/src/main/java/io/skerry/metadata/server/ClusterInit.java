@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -38,8 +39,8 @@ final class ClusterInit {
   /// What was made.
   record Made(String cluster, long incarnation) {}
 
-  /// @throws Refusal if the specification cannot be met or something is there already
-  Made run(InitSpec spec) throws Refusal {
+  /// @throws StartRefusedException if the specification cannot be met or something is there already
+  Made run(InitSpec spec) throws StartRefusedException {
     String cluster = spec.cluster().orElseGet(this::newCluster);
     long incarnation = folders.newIncarnation();
     List<MetadataConfig> configs =
@@ -61,20 +62,20 @@ final class ClusterInit {
       folders.writeIdentity(spec.admin().directory(), admin, authority, List.of());
       return new Made(cluster, incarnation);
     } catch (KeyServiceException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (IOException | GeneralSecurityException e) {
-      throw new Refusal("init failed: " + e, e);
+      throw new StartRefusedException("init failed: " + e, e);
     }
   }
 
   /// A new key, unless the key store is there and says that a service keeps it.
-  private MasterKey masterKey(Path file) throws IOException, Refusal {
+  private MasterKey masterKey(Path file) throws IOException, StartRefusedException {
     if (!Files.exists(file)) {
       return KeyStore.create(file, random).newest();
     }
     KeyStore store = KeyStore.open(file);
     if (!store.remote()) {
-      throw new Refusal(file + " exists already; init overwrites nothing");
+      throw new StartRefusedException(file + " exists already; init overwrites nothing");
     }
     return store.newest();
   }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -37,9 +38,9 @@ final class ClusterRestore {
     this.spec = spec;
   }
 
-  /// @throws Refusal if the specification cannot be met, or the backup is damaged or of another
-  ///   master key; nothing is left then
-  ClusterInit.Made run(Path file) throws Refusal {
+  /// @throws StartRefusedException if the specification cannot be met, or the backup is damaged or
+  ///   of another master key; nothing is left then
+  ClusterInit.Made run(Path file) throws StartRefusedException {
     ServerFolders.refuseExisting(spec, List.of());
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
     boolean done = false;
@@ -51,9 +52,10 @@ final class ClusterRestore {
         return made;
       }
     } catch (IOException | KeyServiceException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (GeneralSecurityException e) {
-      throw new Refusal("the authority in the backup cannot be used: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          "the authority in the backup cannot be used: " + e.getMessage(), e);
     } finally {
       delete(scratch);
       if (!done) {
@@ -66,7 +68,7 @@ final class ClusterRestore {
   }
 
   private ClusterInit.Made restore(BackupFile backup, KeyRing keys, Path scratch)
-      throws IOException, GeneralSecurityException, Refusal {
+      throws IOException, GeneralSecurityException, StartRefusedException {
     BackupHead head = backup.head();
     // A clock that is behind must not make the new life look like an older one.
     long incarnation = Math.max(folders.newIncarnation(), head.incarnation() + (1L << 16));
@@ -98,11 +100,12 @@ final class ClusterRestore {
     return new ClusterInit.Made(head.cluster(), incarnation);
   }
 
-  private static void delete(Path tree) throws Refusal {
+  private static void delete(Path tree) throws StartRefusedException {
     try {
       Directories.delete(tree);
     } catch (IOException e) {
-      throw new Refusal(tree + " is left behind and cannot be removed: " + e.getMessage(), e);
+      throw new StartRefusedException(
+          tree + " is left behind and cannot be removed: " + e.getMessage(), e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.proto.types.FormatLevel;
@@ -20,10 +21,10 @@ final class DataFormatCheck {
 
   private DataFormatCheck() {}
 
-  /// @throws Refusal if an incompatible version wrote any part of the directory
-  static void require(Path directory) throws Refusal {
+  /// @throws StartRefusedException if an incompatible version wrote any part of the directory
+  static void require(Path directory) throws StartRefusedException {
     if (incompatible(directory.toFile(), MAX_DEPTH)) {
-      throw new Refusal(FormatLevel.incompatibleData("data directory " + directory));
+      throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -31,8 +32,8 @@ final class DataLock implements AutoCloseable {
     return Files.exists(directory.resolve(FILE));
   }
 
-  /// @throws Refusal if another process has the directory, or it cannot be used
-  static DataLock take(Path directory) throws Refusal {
+  /// @throws StartRefusedException if another process has the directory, or it cannot be used
+  static DataLock take(Path directory) throws StartRefusedException {
     FileChannel channel;
     try {
       Files.createDirectories(directory);
@@ -42,20 +43,21 @@ final class DataLock implements AutoCloseable {
           FileChannel.open(
               directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
-      throw new Refusal("data directory " + directory + " cannot be used: " + e, e);
+      throw new StartRefusedException("data directory " + directory + " cannot be used: " + e, e);
     }
     if (!locked(channel)) {
       close(channel);
-      throw new Refusal("data directory " + directory + " is in use by a running server");
+      throw new StartRefusedException(
+          "data directory " + directory + " is in use by a running server");
     }
     return new DataLock(channel);
   }
 
-  private static void refuseForeign(Path directory) throws Refusal, IOException {
+  private static void refuseForeign(Path directory) throws StartRefusedException, IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         if (!OWN.matcher(entry.getFileName().toString()).matches()) {
-          throw new Refusal(
+          throw new StartRefusedException(
               "data directory %s holds %s and is no metadata server's: nothing was changed; use an"
                       .formatted(directory, entry.getFileName())
                   + " empty directory");
@@ -73,11 +75,11 @@ final class DataLock implements AutoCloseable {
     }
   }
 
-  private static void close(FileChannel channel) throws Refusal {
+  private static void close(FileChannel channel) throws StartRefusedException {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new Refusal("the data directory's lock cannot be closed", e);
+      throw new StartRefusedException("the data directory's lock cannot be closed", e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ final class DiskRoom {
     this.lastBytes = lastBytes;
   }
 
-  static DiskRoom of(MetadataConfig config) throws Refusal {
+  static DiskRoom of(MetadataConfig config) throws StartRefusedException {
     try {
       Files.createDirectories(config.dataDir());
       FileStore disk = Files.getFileStore(config.dataDir());
@@ -41,7 +42,8 @@ final class DiskRoom {
           reserve,
           Math.min(reserve / LAST_OF_RESERVE_PARTS, diskBytes / LAST_PARTS));
     } catch (IOException e) {
-      throw new Refusal("data directory " + config.dataDir() + " cannot be used: " + e, e);
+      throw new StartRefusedException(
+          "data directory " + config.dataDir() + " cannot be used: " + e, e);
     }
   }
 
@@ -51,7 +53,7 @@ final class DiskRoom {
   }
 
   /// Why the server must not run, if so.
-  Optional<Refusal> exhausted() {
+  Optional<StartRefusedException> exhausted() {
     try {
       return usableBytes() >= lastBytes ? Optional.empty() : Optional.of(refusal());
     } catch (IOException e) {
@@ -62,7 +64,7 @@ final class DiskRoom {
   /// A full disk shows itself in many ways, some of which look like damage; a person needs the one
   /// reason that he can do something about. Any other failure stays what it is.
   Throwable explained(Throwable failure) {
-    Optional<Refusal> full = exhausted();
+    Optional<StartRefusedException> full = exhausted();
     for (Throwable at = failure; at != null && full.isEmpty(); at = at.getCause()) {
       if (String.valueOf(at.getMessage()).contains(NO_SPACE)) {
         full = refused();
@@ -72,7 +74,7 @@ final class DiskRoom {
     return full.isPresent() ? full.get() : failure;
   }
 
-  private Optional<Refusal> refused() {
+  private Optional<StartRefusedException> refused() {
     try {
       return Optional.of(refusal());
     } catch (IOException e) {
@@ -80,8 +82,8 @@ final class DiskRoom {
     }
   }
 
-  private Refusal refusal() throws IOException {
-    return new Refusal(
+  private StartRefusedException refusal() throws IOException {
+    return new StartRefusedException(
         "the disk of %s is full: %d MiB of %d MiB are free, at least %d are needed;"
                 .formatted(
                     data, usableBytes() >> 20, diskBytes() >> 20, Math.max(1, lastBytes >> 20))

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.KeyRing;
 import java.io.IOException;
@@ -19,8 +20,9 @@ final class FoundingMaterial {
 
   /// What the configuration names, if it is still there.
   ///
-  /// @throws Refusal if it is of another cluster, or sealed with another master key
-  static Optional<BootstrapMaterial> read(MetadataConfig config, KeyRing keys) throws Refusal {
+  /// @throws StartRefusedException if it is of another cluster, or sealed with another master key
+  static Optional<BootstrapMaterial> read(MetadataConfig config, KeyRing keys)
+      throws StartRefusedException {
     if (config.bootstrap().isEmpty() || !Files.exists(config.bootstrap().get())) {
       return Optional.empty();
     }
@@ -29,7 +31,7 @@ final class FoundingMaterial {
       if (!material.cluster().equals(config.cluster())
           || material.incarnation() != config.incarnation()
           || material.dataGroups() != config.dataGroups()) {
-        throw new Refusal(
+        throw new StartRefusedException(
             "bootstrap file %s is of cluster %s, incarnation %d, with %d data groups"
                 .formatted(
                     config.bootstrap().get(),
@@ -42,7 +44,7 @@ final class FoundingMaterial {
       }
       return Optional.of(material);
     } catch (IOException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
   }
 

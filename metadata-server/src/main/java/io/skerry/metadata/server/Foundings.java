@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.store.Directories;
 import java.io.IOException;
@@ -33,11 +34,11 @@ final class Foundings {
     return founded;
   }
 
-  /// @throws Refusal if the server has run before and finds nothing of that: it would vote as if it
-  ///   had promised nothing
-  void requireData() throws Refusal {
+  /// @throws StartRefusedException if the server has run before and finds nothing of that: it would
+  ///   vote as if it had promised nothing
+  void requireData() throws StartRefusedException {
     if (Files.exists(started()) && empty(config.dataDir())) {
-      throw new Refusal(
+      throw new StartRefusedException(
           ("data directory %s is empty, though this server has run before (%s): mount its volume."
                   + " If that is lost: skerry node remove %s --lost and join under a new name, or"
                   + " without a majority restore a backup")
@@ -59,11 +60,11 @@ final class Foundings {
     }
   }
 
-  /// @throws Refusal if a group that is still to be founded could not be noted
-  void requireNotes(int group) throws Refusal {
+  /// @throws StartRefusedException if a group that is still to be founded could not be noted
+  void requireNotes(int group) throws StartRefusedException {
     Path folder = note(group).toAbsolutePath().resolveSibling("");
     if (!Files.exists(data(group)) && !Files.exists(note(group)) && !Files.isWritable(folder)) {
-      throw new Refusal(
+      throw new StartRefusedException(
           folder + " must be writable: a sole server notes there what it has founded");
     }
   }

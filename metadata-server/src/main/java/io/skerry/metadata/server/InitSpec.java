@@ -4,6 +4,7 @@ import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.Key;
 import io.skerry.daemon.config.SharedKeys;
+import io.skerry.daemon.runtime.StartRefusedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +52,11 @@ record InitSpec(
   }
 
   /// Reads the file, resolving relative paths against its directory.
-  static InitSpec read(Path file) throws Refusal {
+  static InitSpec read(Path file) throws StartRefusedException {
     try {
       return ConfigBinder.read(InitSpec.class, file, file.toAbsolutePath().resolveSibling(""));
     } catch (ConfigException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
   }
 }

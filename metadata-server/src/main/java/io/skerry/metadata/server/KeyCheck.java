@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyServiceException;
@@ -18,19 +19,20 @@ final class KeyCheck {
   private KeyCheck() {}
 
   /// @param material that the cluster may still have to begin with
-  /// @throws Refusal if the replica here has secrets of another master key
+  /// @throws StartRefusedException if the replica here has secrets of another master key
   static void refuseWrongMasterKey(
-      RootDirectory directory, Optional<BootstrapMaterial> material, KeyRing keys) throws Refusal {
+      RootDirectory directory, Optional<BootstrapMaterial> material, KeyRing keys)
+      throws StartRefusedException {
     RootRows rows = directory.current();
     if (rows.cluster().isEmpty() && material.isPresent()) {
       refuseWrongMasterKey(material.get(), keys);
     }
     try {
       check(rows.macSecrets(), keys);
-    } catch (Refusal e) {
+    } catch (StartRefusedException e) {
       Optional<String> wanted = rows.masterKey().map(MasterKeyUse::name);
       if (wanted.isPresent() && !keys.held().masters().contains(wanted.get())) {
-        throw new Refusal(
+        throw new StartRefusedException(
             "the master key file lacks the key %s, which wraps the cluster's secrets; copy the file"
                     .formatted(wanted.get())
                 + " from another metadata server",
@@ -40,21 +42,22 @@ final class KeyCheck {
     }
   }
 
-  /// @throws Refusal if the material was wrapped by another master key
-  static void refuseWrongMasterKey(BootstrapMaterial material, KeyRing keys) throws Refusal {
+  /// @throws StartRefusedException if the material was wrapped by another master key
+  static void refuseWrongMasterKey(BootstrapMaterial material, KeyRing keys)
+      throws StartRefusedException {
     check(
         material.secrets().stream().filter(secret -> secret.kind() == Secret.Kind.MAC).toList(),
         keys);
   }
 
-  private static void check(List<Secret> macs, KeyRing keys) throws Refusal {
+  private static void check(List<Secret> macs, KeyRing keys) throws StartRefusedException {
     for (Secret mac : macs) {
       try {
         keys.receiptKey(mac, 0);
       } catch (IllegalStateException e) {
-        throw new Refusal(WRONG, e);
+        throw new StartRefusedException(WRONG, e);
       } catch (KeyServiceException e) {
-        throw new Refusal("no start without the key service: " + e.getMessage(), e);
+        throw new StartRefusedException("no start without the key service: " + e.getMessage(), e);
       }
     }
   }

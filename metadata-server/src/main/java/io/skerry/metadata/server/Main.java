@@ -4,13 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
-import io.skerry.daemon.runtime.Shortage;
+import io.skerry.daemon.runtime.Daemon;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.raft.NodeTuning;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,7 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /// The program: `--config FILE` runs a metadata server until SIGTERM, `init --spec FILE` makes a
 /// cluster, `simulate --spec FILE` plays a change of one through, `salvage` makes a backup out of
@@ -41,8 +38,7 @@ public final class Main {
   /// Runs the program.
   public static void main(String[] args) {
     NodeTuning.prepareProcess();
-    SLF4JBridgeHandler.removeHandlersForRootLogger();
-    SLF4JBridgeHandler.install(); // gRPC's lines in the form of all others
+    Daemon.prepareProcess();
     System.exit(run(args));
   }
 
@@ -55,14 +51,15 @@ public final class Main {
         return init(Path.of(args[2]));
       }
       if (args.length == 3 && args[0].equals("simulate") && args[1].equals("--spec")) {
-        say(FileDescriptor.out, String.join("\n", TrialRun.lines(Path.of(args[2]))));
+        Daemon.printAndClose(
+            FileDescriptor.out, String.join("\n", TrialRun.lines(Path.of(args[2]))));
         return 0;
       }
       if (args.length > 3 && args[0].equals("salvage")) {
         List<Path> data = Stream.of(args).skip(3).map(Path::of).toList();
         List<String> report =
             Salvage.run(Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
-        say(FileDescriptor.out, String.join("\n", report));
+        Daemon.printAndClose(FileDescriptor.out, String.join("\n", report));
         return 0;
       }
       if (args.length == 6 && args[0].equals("certify")) {
@@ -70,15 +67,15 @@ public final class Main {
             .run(Path.of(args[4]), Path.of(args[5]), InstantSource.system());
         return 0;
       }
-      say(FileDescriptor.err, USAGE);
+      Daemon.printAndClose(FileDescriptor.err, USAGE);
       return 2;
-    } catch (Refusal | ConfigException e) {
+    } catch (StartRefusedException | ConfigException e) {
       LOG.atDebug().setCause(e).log("refused");
-      say(FileDescriptor.err, "skerry metadata: " + e.getMessage());
+      Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + e.getMessage());
       return 1;
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).log("start failed");
-      say(FileDescriptor.err, "skerry metadata: " + e);
+      Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + e);
       return 1;
     }
   }
@@ -90,7 +87,7 @@ public final class Main {
   public static String makeCluster(Path spec) throws IOException {
     try {
       return make(spec).cluster();
-    } catch (Refusal e) {
+    } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
   }
@@ -103,12 +100,12 @@ public final class Main {
       throws IOException {
     try {
       return Salvage.run(file, masterKey, data, InstantSource.system());
-    } catch (Refusal e) {
+    } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
   }
 
-  private static ClusterInit.Made make(Path spec) throws Refusal {
+  private static ClusterInit.Made make(Path spec) throws StartRefusedException {
     InitSpec read = InitSpec.read(spec);
     InstantSource clock = InstantSource.system();
     return read.backup().isPresent()
@@ -116,23 +113,20 @@ public final class Main {
         : new ClusterInit(clock).run(read);
   }
 
-  private static int init(Path spec) throws Refusal {
+  private static int init(Path spec) throws StartRefusedException {
     ClusterInit.Made made = make(spec);
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("cluster", made.cluster());
     line.put("incarnation", made.incarnation());
     try {
-      say(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
+      Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
     } catch (JsonProcessingException e) {
-      throw new Refusal("the result cannot be written", e);
+      throw new StartRefusedException("the result cannot be written", e);
     }
     return 0;
   }
 
-  private static int serve(Path file) throws Refusal {
-    Shortage.endWithoutThreads(
-        (thread, failure) ->
-            LOG.atError().addKeyValue("thread", thread.getName()).setCause(failure).log("died"));
+  private static int serve(Path file) throws StartRefusedException {
     MetadataConfig config = MetadataConfig.read(file);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
@@ -144,7 +138,7 @@ public final class Main {
             failure -> {
               LOG.atError().setCause(failure).log("fatal");
               if (code.getAndSet(1) == 0) {
-                say(FileDescriptor.err, "skerry metadata: " + line(failure));
+                Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + line(failure));
                 haltIfStuck();
               }
               stop.countDown();
@@ -190,13 +184,6 @@ public final class Main {
       latch.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void say(FileDescriptor where, String line) {
-    try (PrintStream out =
-        new PrintStream(new FileOutputStream(where), true, StandardCharsets.UTF_8)) {
-      out.println(line);
     }
   }
 }

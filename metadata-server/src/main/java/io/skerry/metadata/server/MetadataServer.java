@@ -1,14 +1,16 @@
 package io.skerry.metadata.server;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.metadata.authority.BootstrapMaterial;
 import io.skerry.metadata.authority.KeyRing;
+import io.skerry.metadata.authority.KeyStore;
 import io.skerry.metadata.membership.Abdication;
 import io.skerry.metadata.membership.Adoption;
 import io.skerry.metadata.membership.BalanceMonitor;
@@ -63,8 +65,10 @@ import io.skerry.metadata.rpc.SessionHandlers;
 import io.skerry.metadata.rpc.TaskHandlers;
 import io.skerry.metadata.rpc.TrashHandlers;
 import io.skerry.metadata.rpc.Voters;
+import io.skerry.proto.types.Role;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.RoleGate;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -115,23 +119,24 @@ public final class MetadataServer implements AutoCloseable {
   /// Starts the server; it serves when this returns, though groups may still elect.
   ///
   /// @param fatal told when the server can no longer go on; the process should end
-  /// @throws Refusal if it must not start; nothing is left running
+  /// @throws StartRefusedException if it must not start; nothing is left running
   public static MetadataServer start(
-      MetadataConfig config, InstantSource clock, Consumer<Throwable> fatal) throws Refusal {
+      MetadataConfig config, InstantSource clock, Consumer<Throwable> fatal)
+      throws StartRefusedException {
     MetadataServer server = new MetadataServer(config, clock);
     try {
       server.open(fatal);
       return server;
-    } catch (Refusal | RuntimeException e) {
+    } catch (StartRefusedException | RuntimeException e) {
       server.close();
       throw e;
     }
   }
 
-  private void open(Consumer<Throwable> fatal) throws Refusal {
-    ServerIdentity identity = new ServerIdentity(config, clock.instant());
-    MutualTls tls = identity.tls();
-    KeyRing keys = new KeyRing(identity.masterKeys());
+  private void open(Consumer<Throwable> fatal) throws StartRefusedException {
+    var identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
+    MutualTls tls = ServerCredentials.load(config.tls(), identity, clock.instant());
+    KeyRing keys = new KeyRing(masterKeys());
     Optional<BootstrapMaterial> material = FoundingMaterial.read(config, keys);
     reservePortsAndData();
     DiskRoom disk = DiskRoom.of(config);
@@ -218,7 +223,7 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   /// Refuses before anything is opened when another process holds what this server needs.
-  private void reservePortsAndData() throws Refusal {
+  private void reservePortsAndData() throws StartRefusedException {
     Ports.tryOut(config.listen());
     Ports.tryOut(config.joinListen());
     Ports.tryOut(config.statusListen());
@@ -234,7 +239,7 @@ public final class MetadataServer implements AutoCloseable {
         .toList();
   }
 
-  private static void refuse(Optional<Refusal> reason) throws Refusal {
+  private static void refuse(Optional<StartRefusedException> reason) throws StartRefusedException {
     if (reason.isPresent()) {
       throw reason.get();
     }
@@ -343,7 +348,7 @@ public final class MetadataServer implements AutoCloseable {
         why -> fatal.accept(retirement.setBack(why)));
   }
 
-  private Voters voters(MutualTls tls, Peers peers) throws Refusal {
+  private Voters voters(MutualTls tls, Peers peers) throws StartRefusedException {
     try {
       return new Voters(
           config.cluster(),
@@ -351,18 +356,22 @@ public final class MetadataServer implements AutoCloseable {
           peers,
           config.clusterWideSettings());
     } catch (GeneralSecurityException e) {
-      throw new Refusal("the authority's certificate cannot be encoded", e);
+      throw new StartRefusedException("the authority's certificate cannot be encoded", e);
     }
   }
 
-  private void openStatus(Groups groups, HealthCheck health, Metrics metrics) throws Refusal {
+  private void openStatus(Groups groups, HealthCheck health, Metrics metrics)
+      throws StartRefusedException {
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
-    StatusPort.Json json = new JsonMapper()::writeValueAsString;
+    keep(new StatusPort(config.statusListen(), page::health, metrics::scrape));
+  }
+
+  private KeyStore masterKeys() throws StartRefusedException {
     try {
-      keep(new StatusPort(config.statusListen(), page::health, json, metrics::scrape));
+      return KeyStore.open(config.masterKey());
     } catch (IOException e) {
-      throw Ports.refusal(config.statusListen(), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
   }
 

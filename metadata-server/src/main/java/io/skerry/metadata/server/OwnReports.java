@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeysHeld;
@@ -78,7 +79,8 @@ record OwnReports(
 
   @Override
   public void refused(String why) {
-    fatal.accept(new Refusal("the cluster does not take " + config.node() + " in: " + why));
+    fatal.accept(
+        new StartRefusedException("the cluster does not take " + config.node() + " in: " + why));
   }
 
   @Override

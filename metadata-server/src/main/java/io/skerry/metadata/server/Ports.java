@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.rpc.MessageMemory;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
@@ -81,7 +82,7 @@ final class Ports {
       List<ServerServiceDefinition> atOnce,
       ReadyServices services) {}
 
-  Server main(HostPort listen, Offer offer) throws Refusal {
+  Server main(HostPort listen, Offer offer) throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, context(tls))
             .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -114,7 +115,7 @@ final class Ports {
   }
 
   Server join(HostPort listen, List<ServerInterceptor> gates, ServerServiceDefinition service)
-      throws Refusal {
+      throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, joinContext(tls))
             .maxInboundMessageSize(JOIN_MESSAGE_BYTES_MAX)
@@ -138,23 +139,23 @@ final class Ports {
         .flowControlWindow(FLOW_WINDOW_BYTES);
   }
 
-  private static SslContext context(MutualTls tls) throws Refusal {
+  private static SslContext context(MutualTls tls) throws StartRefusedException {
     try {
       return tls.serverContext();
     } catch (SSLException e) {
-      throw new Refusal("TLS cannot be set up: " + e.getMessage(), e);
+      throw new StartRefusedException("TLS cannot be set up: " + e.getMessage(), e);
     }
   }
 
-  private static SslContext joinContext(MutualTls tls) throws Refusal {
+  private static SslContext joinContext(MutualTls tls) throws StartRefusedException {
     try {
       return tls.joinContext();
     } catch (SSLException e) {
-      throw new Refusal("TLS cannot be set up: " + e.getMessage(), e);
+      throw new StartRefusedException("TLS cannot be set up: " + e.getMessage(), e);
     }
   }
 
-  private static Server start(Server server, HostPort listen) throws Refusal {
+  private static Server start(Server server, HostPort listen) throws StartRefusedException {
     try {
       return server.start();
     } catch (IOException e) {
@@ -164,8 +165,8 @@ final class Ports {
 
   /// Tries a port, so that a taken one is known before any data is opened.
   ///
-  /// @throws Refusal if it cannot be had
-  static void tryOut(HostPort listen) throws Refusal {
+  /// @throws StartRefusedException if it cannot be had
+  static void tryOut(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(listen.socketAddress());
@@ -175,14 +176,15 @@ final class Ports {
   }
 
   /// The line for a port that cannot be had.
-  static Refusal refusal(HostPort listen, IOException e) {
+  static StartRefusedException refusal(HostPort listen, IOException e) {
     Throwable cause = e;
     while (cause != null) {
       if (cause instanceof BindException) {
-        return new Refusal("cannot listen on " + listen + ": " + cause.getMessage(), e);
+        return new StartRefusedException(
+            "cannot listen on " + listen + ": " + cause.getMessage(), e);
       }
       cause = cause.getCause();
     }
-    return new Refusal("cannot listen on " + listen + ": " + e.getMessage(), e);
+    return new StartRefusedException("cannot listen on " + listen + ": " + e.getMessage(), e);
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.command.CloseForWrite;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.CreateNamespace;
@@ -50,8 +51,8 @@ final class Replicas {
   /// Starts the groups that there are, and from now on those that are made.
   ///
   /// @param opened told of what is to be closed, as soon as anything runs
-  /// @throws Refusal if the data of a group cannot be served
-  Started start(InstantSource clock, Consumer<Groups> opened) throws Refusal {
+  /// @throws StartRefusedException if the data of a group cannot be served
+  Started start(InstantSource clock, Consumer<Groups> opened) throws StartRefusedException {
     if (firstVoters(MetadataGroup.usual(0)).size() == 1) {
       new Foundings(config).requireNotes(0);
     }
@@ -65,30 +66,30 @@ final class Replicas {
       new Foundings(config).noteStart();
       return new Started(groups, directory);
     } catch (StoreRefusedException e) {
-      throw disk.explained(e) instanceof Refusal full
+      throw disk.explained(e) instanceof StartRefusedException full
           ? full
-          : new Refusal(String.valueOf(e.getMessage()), e);
+          : new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
   }
 
   /// Keeps this server from rows that it would misread, or write again without what it does not
   /// know.
-  static void requireFormat(int level) throws Refusal {
+  static void requireFormat(int level) throws StartRefusedException {
     Optional<String> reason = FormatLevel.incompatibility(level, FormatLevel.supported());
     if (reason.isPresent()) {
-      throw new Refusal(reason.get());
+      throw new StartRefusedException(reason.get());
     }
   }
 
   private void followOrEnd(Groups groups, RootRows rows) {
     try {
       follow(groups, rows);
-    } catch (Refusal | RuntimeException e) {
+    } catch (StartRefusedException | RuntimeException e) {
       fatal.accept(e);
     }
   }
 
-  private void follow(Groups groups, RootRows rows) throws Refusal {
+  private void follow(Groups groups, RootRows rows) throws StartRefusedException {
     requireFormat(rows.formatLevel());
     groups.openUpTo(
         Math.max(config.dataGroups(), rows.lastGroup()), group -> open(rows.metadataGroup(group)));

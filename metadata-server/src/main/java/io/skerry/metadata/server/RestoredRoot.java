@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyWrap;
@@ -38,7 +39,7 @@ final class RestoredRoot {
   }
 
   /// Looks at a row of the backup.
-  void see(Row row) throws Refusal {
+  void see(Row row) throws StartRefusedException {
     switch (row) {
       case ClusterIdentity cluster -> Replicas.requireFormat(cluster.formatLevel());
       case Secret secret -> newest.put(secret.kind(), secret); // versions come in their order
@@ -57,10 +58,10 @@ final class RestoredRoot {
 
   /// The rows that come behind those of the backup.
   ///
-  /// @throws Refusal if the administrator who shall have a certificate is no user
-  List<Row> rows() throws Refusal {
+  /// @throws StartRefusedException if the administrator who shall have a certificate is no user
+  List<Row> rows() throws StartRefusedException {
     if (!adminKnown) {
-      throw new Refusal(
+      throw new StartRefusedException(
           "the backup knows no user \""
               + spec.admin().name()
               + "\", who could administer the cluster");
@@ -68,7 +69,7 @@ final class RestoredRoot {
     // The old servers may still run somewhere: their certificates count no more.
     for (InitSpec.Server server : spec.metadata()) {
       if (removed.contains(server.node())) {
-        throw new Refusal(
+        throw new StartRefusedException(
             "a metadata server \""
                 + server.node()
                 + "\" was removed from the cluster, and its certificate with it; choose another"
@@ -87,7 +88,8 @@ final class RestoredRoot {
     List<Row> rows = new ArrayList<>(peers.values());
     Secret former = newest.get(Secret.Kind.MAC);
     if (former == null) {
-      throw new Refusal("the backup has no secret for permissions; it is of no cluster that ran");
+      throw new StartRefusedException(
+          "the backup has no secret for permissions; it is of no cluster that ran");
     }
     byte[] fresh = keys.master(List.of(former)).wrap(KeyWrap.newKey(random));
     rows.add(new Secret(Secret.Kind.MAC, former.version() + 1, fresh));

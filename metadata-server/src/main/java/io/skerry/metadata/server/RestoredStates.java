@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.backup.BackupFile;
 import io.skerry.metadata.backup.RestoredRows;
 import io.skerry.metadata.codec.CodecException;
@@ -36,7 +37,7 @@ final class RestoredStates implements AutoCloseable {
   /// Reads the whole backup.
   ///
   /// @throws IOException if it is not sound
-  void take(BackupFile backup) throws IOException, Refusal {
+  void take(BackupFile backup) throws IOException, StartRefusedException {
     for (Optional<LogEntryCodec.Entry> next = backup.next();
         next.isPresent();
         next = backup.next()) {

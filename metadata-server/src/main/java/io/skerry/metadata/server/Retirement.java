@@ -1,6 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.store.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,25 +22,25 @@ final class Retirement {
     this.setBack = config.dataDir().resolve("set-back");
   }
 
-  /// @throws Refusal if the server was taken out, or found to be set back, before
-  void refuse() throws Refusal {
+  /// @throws StartRefusedException if the server was taken out, or found to be set back, before
+  void refuse() throws StartRefusedException {
     if (Files.exists(file)) {
       throw line();
     }
     if (Files.exists(setBack)) {
-      throw new Refusal(setBackLine("see " + setBack));
+      throw new StartRefusedException(setBackLine("see " + setBack));
     }
   }
 
   /// Writes down that the data is older than it once was. Else each start would add to the log,
   /// until that no longer shows.
-  Refusal setBack(String proof) {
+  StartRefusedException setBack(String proof) {
     try {
       Files.writeString(setBack, proof + '\n');
       Directories.force(setBack);
-      return new Refusal(setBackLine(proof));
+      return new StartRefusedException(setBackLine(proof));
     } catch (IOException e) {
-      return new Refusal(setBackLine(proof), e);
+      return new StartRefusedException(setBackLine(proof), e);
     }
   }
 
@@ -51,17 +52,17 @@ final class Retirement {
   }
 
   /// Writes it down. A failure is harmless: the next start hears it again from the others.
-  Refusal note() {
+  StartRefusedException note() {
     try {
       Files.writeString(file, node + " was removed from the cluster\n");
       return line();
     } catch (IOException e) {
-      return new Refusal(line().line(), e);
+      return new StartRefusedException(line().line(), e);
     }
   }
 
-  private Refusal line() {
-    return new Refusal(
+  private StartRefusedException line() {
+    return new StartRefusedException(
         "%s was removed from the cluster and does not run any more; its folder can be deleted"
             .formatted(node));
   }

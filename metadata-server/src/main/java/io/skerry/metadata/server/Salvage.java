@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.KeyRing;
 import io.skerry.metadata.authority.KeyServiceException;
 import io.skerry.metadata.authority.KeyStore;
@@ -49,16 +50,16 @@ final class Salvage implements AutoCloseable {
 
   /// @param servers data directories
   /// @return lines for a person: what was taken from where
-  /// @throws Refusal if no backup was written
+  /// @throws StartRefusedException if no backup was written
   static List<String> run(Path file, Path masterKey, List<Path> servers, InstantSource clock)
-      throws Refusal {
+      throws StartRefusedException {
     Path folder = Directories.parent(file);
     if (Files.exists(file) || !Files.isDirectory(folder)) {
-      throw new Refusal(file + ": name a new file in a directory that exists");
+      throw new StartRefusedException(file + ": name a new file in a directory that exists");
     }
     for (Path data : servers) {
       if (folder.startsWith(data.toAbsolutePath())) {
-        throw new Refusal(file + ": name a file outside of " + data);
+        throw new StartRefusedException(file + ": name a file outside of " + data);
       }
     }
     try (Salvage salvage = new Salvage(Files.createTempDirectory(folder, "salvaging-"), servers)) {
@@ -68,20 +69,21 @@ final class Salvage implements AutoCloseable {
       Directories.force(folder);
       return salvage.report;
     } catch (IOException | KeyServiceException | StoreFailedException e) {
-      throw new Refusal(
+      throw new StartRefusedException(
           "no backup was written: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
     }
   }
 
   /// What is done with the rows of group 0.
   interface RootUse {
-    void with(StateReader root) throws IOException, Refusal;
+    void with(StateReader root) throws IOException, StartRefusedException;
   }
 
   /// Shows group 0 as a stopped server has it.
   ///
   /// @param folder where a copy of it lies meanwhile
-  static void withRoot(Path data, Path folder, RootUse use) throws IOException, Refusal {
+  static void withRoot(Path data, Path folder, RootUse use)
+      throws IOException, StartRefusedException {
     try (Salvage salvage =
         new Salvage(Files.createTempDirectory(folder, "reading-"), List.of(data))) {
       salvage.lock();
@@ -89,26 +91,29 @@ final class Salvage implements AutoCloseable {
     }
   }
 
-  private void lock() throws Refusal {
+  private void lock() throws StartRefusedException {
     for (Path data : servers) {
       if (!DataLock.known(data)) {
-        throw new Refusal(data + " is not the data directory of a metadata server that has run");
+        throw new StartRefusedException(
+            data + " is not the data directory of a metadata server that has run");
       }
       locks.add(DataLock.take(data));
     }
   }
 
-  private BackupReading reading(KeyRing keys, long now) throws IOException, Refusal {
+  private BackupReading reading(KeyRing keys, long now) throws IOException, StartRefusedException {
     SalvagedReplica zero = newest(0);
     Overlay root = new Overlay(rows(zero));
     ClusterIdentity cluster =
         root.get(ClusterIdentity.only())
             .orElseThrow(
-                () -> new Refusal("none of these servers has ever had the rows of group 0"));
+                () ->
+                    new StartRefusedException(
+                        "none of these servers has ever had the rows of group 0"));
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
     if (!keys.unwraps(KeyRing.newest(macs).wrapped())) {
-      throw new Refusal("the master key is not that of cluster " + cluster.cluster());
+      throw new StartRefusedException("the master key is not that of cluster " + cluster.cluster());
     }
     long id = root.next(Counter.Kind.BACKUP, 0);
     report.add("last backup that it knows of: " + (id == 1 ? "none" : Long.toString(id - 1)));
@@ -169,7 +174,7 @@ final class Salvage implements AutoCloseable {
     return opened.getLast();
   }
 
-  private SalvagedReplica newest(int group) throws IOException, Refusal {
+  private SalvagedReplica newest(int group) throws IOException, StartRefusedException {
     List<SalvagedReplica> found = new ArrayList<>();
     List<String> unread = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
@@ -184,7 +189,8 @@ final class Salvage implements AutoCloseable {
       }
     }
     if (found.isEmpty()) {
-      throw new Refusal("group " + group + " cannot be read: " + String.join("; ", unread));
+      throw new StartRefusedException(
+          "group " + group + " cannot be read: " + String.join("; ", unread));
     }
     SalvagedReplica newest = SalvagedReplica.newest(found);
     unread.forEach(why -> report.add("warning: passed over " + why));
@@ -192,7 +198,7 @@ final class Salvage implements AutoCloseable {
     return newest;
   }
 
-  private SalvagedReplica read(Path source, Path copy) throws IOException, Refusal {
+  private SalvagedReplica read(Path source, Path copy) throws IOException, StartRefusedException {
     if (!Files.isDirectory(source)) {
       throw new IOException("it is not there");
     }
@@ -200,7 +206,7 @@ final class Salvage implements AutoCloseable {
     GroupIdentity first = opened.getFirst().identity();
     GroupIdentity found = opened.getLast().identity();
     if (!found.cluster().equals(first.cluster()) || found.incarnation() != first.incarnation()) {
-      throw new Refusal(source + " is of " + found + ", others are of " + first);
+      throw new StartRefusedException(source + " is of " + found + ", others are of " + first);
     }
     return opened.getLast();
   }

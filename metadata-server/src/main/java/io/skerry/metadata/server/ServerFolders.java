@@ -4,6 +4,7 @@ import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.MetadataConfig.InitialPeer;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.authority.SecretFiles;
 import io.skerry.proto.types.Role;
@@ -50,7 +51,7 @@ final class ServerFolders {
     return (clock.instant().getEpochSecond() & 0xffff_ffffL) << 16 | random.nextInt(1 << 16);
   }
 
-  static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws Refusal {
+  static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws StartRefusedException {
     try {
       if (!CertificateAuthority.label(spec.admin().name())) {
         throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is no name");
@@ -69,7 +70,7 @@ final class ServerFolders {
       }
       return configs;
     } catch (IllegalArgumentException e) {
-      throw new Refusal("specification: " + e.getMessage(), e);
+      throw new StartRefusedException("specification: " + e.getMessage(), e);
     }
   }
 
@@ -106,7 +107,7 @@ final class ServerFolders {
         : spec.masterKey();
   }
 
-  static void refuseExisting(InitSpec spec, List<Path> others) throws Refusal {
+  static void refuseExisting(InitSpec spec, List<Path> others) throws StartRefusedException {
     List<Path> places = new ArrayList<>(others);
     places.add(spec.admin().directory().resolve("key.pem"));
     for (InitSpec.Server server : spec.metadata()) {
@@ -115,7 +116,7 @@ final class ServerFolders {
     }
     for (Path place : places) {
       if (Files.exists(place)) {
-        throw new Refusal(place + " exists already; init overwrites nothing");
+        throw new StartRefusedException(place + " exists already; init overwrites nothing");
       }
     }
   }

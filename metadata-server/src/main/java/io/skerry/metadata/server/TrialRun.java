@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.Key;
 import io.skerry.daemon.config.SharedKeys;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.placement.ClusterTrial;
 import io.skerry.proto.types.Role;
@@ -49,7 +50,7 @@ final class TrialRun {
       @Key long capacityBytes,
       @Key(defaultValue = "none") String change) {}
 
-  private TrialRun(Spec spec) throws Refusal {
+  private TrialRun(Spec spec) throws StartRefusedException {
     SiteCopies sites = sites(spec.sites().orElse(""));
     rules =
         new ClusterTrial.Rules(
@@ -62,11 +63,11 @@ final class TrialRun {
     spec.nodes().forEach(this::take);
   }
 
-  private static SiteCopies sites(String text) throws Refusal {
+  private static SiteCopies sites(String text) throws StartRefusedException {
     try {
       return text.isEmpty() ? SiteCopies.ANYWHERE : SiteCopies.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -94,21 +95,21 @@ final class TrialRun {
   }
 
   /// What is to be printed.
-  static List<String> lines(Path spec) throws Refusal {
+  static List<String> lines(Path spec) throws StartRefusedException {
     return new TrialRun(ConfigBinder.read(Spec.class, spec)).lines();
   }
 
-  private List<String> lines() throws Refusal {
+  private List<String> lines() throws StartRefusedException {
     ClusterTrial trial;
     try {
       trial = new ClusterTrial(there, List.of(), contentBytes, rules);
     } catch (IllegalArgumentException e) {
-      throw new Refusal(String.valueOf(e.getMessage()), e);
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
     ClusterTrial.Result now = trial.change(List.of(), List.of());
     ClusterTrial.Result then = trial.change(added, drained);
     if (then.undrained() > 0) {
-      throw new Refusal(
+      throw new StartRefusedException(
           ("%d of the nodes could not be drained: too few, or too full ones, would be left for %s"
                   + "; add some")
               .formatted(

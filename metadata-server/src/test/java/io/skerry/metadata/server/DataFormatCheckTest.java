@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.proto.types.FormatLevel;
 import java.nio.file.Files;
@@ -30,7 +31,8 @@ final class DataFormatCheckTest {
   void anotherFormatIsRefusedAndLeftUnchanged(String name, String hex) throws Exception {
     Path file = write(name, HexFormat.of().parseHex(hex));
 
-    Refusal refusal = assertThrows(Refusal.class, () -> DataLock.take(data));
+    StartRefusedException refusal =
+        assertThrows(StartRefusedException.class, () -> DataLock.take(data));
 
     assertEquals(FormatLevel.incompatibleData("data directory " + data), refusal.getMessage());
     assertEquals(hex, HexFormat.of().formatHex(Files.readAllBytes(file)));

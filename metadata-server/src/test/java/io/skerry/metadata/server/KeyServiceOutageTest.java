@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.Vault;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateFileRequest;
@@ -131,7 +132,8 @@ final class KeyServiceOutageTest {
                     .stream()
                     .anyMatch(problem -> problem.getWhat().contains("cannot use its master key")));
     servers.stop("m2");
-    Refusal refusal = assertThrows(Refusal.class, () -> servers.start("m2"));
+    StartRefusedException refusal =
+        assertThrows(StartRefusedException.class, () -> servers.start("m2"));
     assertTrue(refusal.line().startsWith("no start without the key service: "), refusal.line());
   }
 }

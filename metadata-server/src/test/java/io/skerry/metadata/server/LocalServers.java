@@ -11,6 +11,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.authority.CertificateAuthority;
 import io.skerry.metadata.raft.TestPorts;
 import io.skerry.proto.rpc.JoinReply;
@@ -50,7 +51,7 @@ final class LocalServers implements AutoCloseable {
   private final Map<String, MetadataServer> running = new HashMap<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  LocalServers(Path directory) throws IOException, Refusal {
+  LocalServers(Path directory) throws IOException, StartRefusedException {
     this.directory = directory;
     StringBuilder yaml = new StringBuilder("masterKey: keys/master.key\nmetadata:\n");
     List<Integer> ports = freePorts(9);
@@ -73,13 +74,13 @@ final class LocalServers implements AutoCloseable {
     new ClusterInit(InstantSource.system()).run(spec);
   }
 
-  void startAll() throws Refusal {
+  void startAll() throws StartRefusedException {
     for (InitSpec.Server server : spec.metadata()) {
       start(server.node());
     }
   }
 
-  void start(String node) throws Refusal {
+  void start(String node) throws StartRefusedException {
     Path file = directory.resolve(node).resolve("conf/metadata.yaml");
     MetadataConfig config = MetadataConfig.read(file);
     running.put(

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CommitFileRequest;
@@ -61,7 +62,7 @@ final class ThreeServersTest {
   private static long number;
 
   @BeforeAll
-  static void start() throws IOException, Refusal, GeneralSecurityException {
+  static void start() throws IOException, StartRefusedException, GeneralSecurityException {
     servers = new LocalServers(directory);
     servers.startAll();
     admin = servers.admin();

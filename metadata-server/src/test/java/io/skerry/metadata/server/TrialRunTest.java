@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.daemon.runtime.StartRefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ class TrialRunTest {
   }
 
   private void assertRefused(String words, String sites, String... nodes) {
-    String line = assertThrows(Refusal.class, () -> answer(sites, nodes)).line();
+    String line = assertThrows(StartRefusedException.class, () -> answer(sites, nodes)).line();
     assertTrue(line.contains(words), line);
   }
 

@@ -1,11 +1,11 @@
 package io.skerry.storage.disks;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.IncarnationMemory;
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
-import io.skerry.storage.store.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

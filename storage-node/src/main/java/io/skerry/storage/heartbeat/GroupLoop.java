@@ -1,5 +1,6 @@
 package io.skerry.storage.heartbeat;
 
+import io.skerry.daemon.heartbeat.LeaderClient;
 import io.skerry.proto.rpc.ChunkRef;
 import io.skerry.proto.rpc.FailedTask;
 import io.skerry.proto.rpc.FetchTask;
@@ -31,7 +32,7 @@ final class GroupLoop implements AutoCloseable {
   private static final int DAMAGED_MAX = 256;
 
   private final int group;
-  private final LeaderCalls leader;
+  private final LeaderClient leader;
   private final MembershipView membership;
   private final TaskDesk desk;
   private final DigestDesk digests;
@@ -44,7 +45,7 @@ final class GroupLoop implements AutoCloseable {
   private long busyMillis = BEAT_MILLIS_MIN;
 
   GroupLoop(
-      int group, LeaderCalls leader, MembershipView membership, TaskDesk desk, KeptMark mark) {
+      int group, LeaderClient leader, MembershipView membership, TaskDesk desk, KeptMark mark) {
     this.group = group;
     this.leader = leader;
     this.membership = membership;

@@ -1,6 +1,7 @@
 package io.skerry.storage.heartbeat;
 
 import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.heartbeat.LeaderClient;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.store.DataDirectory;
@@ -42,7 +43,7 @@ public final class GroupLoops implements AutoCloseable {
         GroupLoop loop =
             new GroupLoop(
                 group,
-                new LeaderCalls(channels, metadataServers),
+                new LeaderClient(channels::metadataChannel, metadataServers),
                 membership,
                 desk,
                 new KeptMark(notes, group));

@@ -1,104 +1,123 @@
 package io.skerry.storage.server;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.skerry.daemon.runtime.StatusPort;
+import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.storage.disks.DiskSet;
+import io.skerry.storage.heartbeat.GroupLoops;
+import io.skerry.storage.heartbeat.TaskDesk;
+import io.skerry.storage.rpc.ChunkCalls;
+import io.skerry.storage.scrub.DamagedCopies;
+import io.skerry.storage.scrub.Scrub;
 import io.skerry.storage.store.RocksChunkStore;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.traffic.TrafficCounters;
-import io.skerry.transport.net.HostPort;
-import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.DoubleSupplier;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 
-/// The node's figures in Prometheus' text format.
-final class NodeMetrics implements AutoCloseable {
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics collections = new JvmGcMetrics();
+/// Defines the metrics of a storage node.
+final class NodeMetrics {
+  private NodeMetrics() {}
 
-  NodeMetrics(TrafficCounters counters) {
-    counter("skerry.storage.written", "Sealed bytes received", "bytes", counters.bytesWritten());
-    counter("skerry.storage.read", "Sealed bytes sent", "bytes", counters.bytesRead());
-    counter(
-        "skerry.storage.passed.on",
-        "Sealed bytes sent on to other nodes for writers",
-        "bytes",
-        counters.bytesPassedOn());
-    counter("skerry.storage.chunks.written", "Chunks stored", "", counters.chunksWritten());
-    counter("skerry.storage.chunks.fetched", "Chunks fetched", "", counters.chunksFetched());
-    counter("skerry.storage.chunks.deleted", "Chunks deleted", "", counters.chunksDeleted());
-    counter(
-        "skerry.storage.checksum.mismatches",
-        "Reads of the own disk that failed their checksum",
-        "",
-        counters.checksumMismatches());
-    counter("skerry.storage.refusals", "Calls refused", "", counters.refusals());
-    new JvmMemoryMetrics().bindTo(registry);
-    new JvmThreadMetrics().bindTo(registry);
-    new ProcessorMetrics().bindTo(registry);
-    collections.bindTo(registry);
+  static void bindTraffic(ServerMetrics metrics, TrafficCounters counters) {
+    metrics.counter(
+        "skerry_storage_written_bytes_total",
+        "Encrypted bytes received from writers.",
+        counters.bytesWritten()::sum);
+    metrics.counter(
+        "skerry_storage_read_bytes_total",
+        "Encrypted bytes sent to readers.",
+        counters.bytesRead()::sum);
+    metrics.counter(
+        "skerry_storage_forwarded_bytes_total",
+        "Encrypted bytes forwarded to other replicas on behalf of writers.",
+        counters.bytesPassedOn()::sum);
+    metrics.counter(
+        "skerry_storage_chunks_written_total",
+        "Chunks stored for writers.",
+        counters.chunksWritten()::sum);
+    metrics.counter(
+        "skerry_storage_chunks_fetched_total",
+        "Chunks fetched from other nodes for repair or rebalancing.",
+        counters.chunksFetched()::sum);
+    metrics.counter(
+        "skerry_storage_chunks_deleted_total", "Chunks deleted.", counters.chunksDeleted()::sum);
+    metrics.counter(
+        "skerry_storage_checksum_mismatches_total",
+        "Local disk reads that failed checksum verification.",
+        counters.checksumMismatches()::sum);
+    metrics.counter(
+        "skerry_storage_requests_rejected_total", "Requests rejected.", counters.refusals()::sum);
   }
 
-  private void counter(String name, String description, String unit, LongAdder adder) {
-    counter(name, description, unit, List.of(adder));
-  }
-
-  /// Of several together.
-  void counter(String name, String description, String unit, List<LongAdder> adders) {
-    // The registry holds the object that it is given weakly, and the function for good.
-    FunctionCounter.builder(name, this, _ -> adders.stream().mapToDouble(LongAdder::sum).sum())
-        .description(description)
-        .baseUnit(unit.isEmpty() ? null : unit) // an empty one would leave its mark in the name
-        .register(registry);
-  }
-
-  void gauge(String name, String description, DoubleSupplier value) {
-    Gauge.builder(name, value::getAsDouble).description(description).register(registry);
-  }
-
-  /// What lies on all disks together, and their room.
-  void describe(DiskSet disks) {
-    gauge(
-        "skerry.storage.chunks", "Chunks on disk, about", () -> disks.sum(RocksChunkStore::chunks));
-    gauge(
-        "skerry.storage.stored.bytes",
-        "Bytes on disk, about",
+  static void bindDisks(ServerMetrics metrics, DiskSet disks) {
+    metrics.gauge(
+        "skerry_storage_chunks",
+        "Estimated number of chunks on all disks.",
+        () -> disks.sum(RocksChunkStore::chunks));
+    metrics.gauge(
+        "skerry_storage_stored_bytes",
+        "Estimated size of the chunks on all disks.",
         () -> disks.sum(RocksChunkStore::bytes));
-    gauge(
-        "skerry.storage.content.bytes",
-        "Bytes that users have in the chunks on disk, before compression",
+    metrics.gauge(
+        "skerry_storage_logical_bytes",
+        "User data in the stored chunks, before compression.",
         () -> disks.sum(RocksChunkStore::contentBytes));
-    gauge("skerry.storage.disk.free.bytes", "Room left", () -> disks.space().freeBytes());
-    gauge("skerry.storage.disk.capacity.bytes", "Room", () -> disks.space().capacityBytes());
-    gauge("skerry.storage.disks.lost", "Disks that are left out", () -> disks.lost().size());
+    metrics.gauge(
+        "skerry_storage_disk_free_bytes",
+        "Free space on all disks.",
+        () -> disks.space().freeBytes());
+    metrics.gauge(
+        "skerry_storage_disk_capacity_bytes",
+        "Capacity of all disks.",
+        () -> disks.space().capacityBytes());
+    metrics.gauge(
+        "skerry_storage_disks_failed",
+        "Disks taken out of service after a failure.",
+        () -> disks.lost().size());
+    metrics.gauge(
+        "skerry_storage_commits_queued",
+        "Writes waiting to be committed to disk.",
+        () -> disks.sum(RocksChunkStore::waitingCommits));
   }
 
-  @Override
-  public void close() {
-    collections.close();
-    registry.close();
+  static void bindQueues(
+      ServerMetrics metrics, ChunkCalls calls, TaskDesk tasks, GroupLoops groups) {
+    metrics.gauge(
+        "skerry_storage_writes_active",
+        "Writes in progress.",
+        () -> calls.writes().admitted() + calls.puts().admitted());
+    metrics.gauge(
+        "skerry_storage_writes_queued",
+        "Writes waiting for admission.",
+        () -> calls.writes().waiting() + calls.puts().waiting());
+    metrics.gauge("skerry_storage_reads_active", "Reads in progress.", calls.reads()::admitted);
+    metrics.gauge(
+        "skerry_storage_reads_queued", "Reads waiting for admission.", calls.reads()::waiting);
+    metrics.gauge(
+        "skerry_storage_tasks_queued", "Queued tasks from metadata leaders.", tasks::queued);
+    metrics.gauge("skerry_storage_fetches_active", "Chunk fetches in progress.", tasks::fetching);
+    metrics.gauge(
+        "skerry_storage_tasks_unreported",
+        "Task results not yet reported to a metadata leader.",
+        groups::unreported);
   }
 
-  /// Shows them over HTTP, beside the node's health.
-  StatusPort serve(HostPort listen, Supplier<Map<String, Object>> health)
-      throws StartRefusedException {
-    try {
-      return new StatusPort(listen, health, new JsonMapper()::writeValueAsString, registry::scrape);
-    } catch (IOException e) {
-      throw new StartRefusedException(
-          "cannot listen on statusListen " + listen + ": " + e.getMessage(), e);
-    }
+  static void bindScrub(
+      ServerMetrics metrics,
+      List<Scrub> scrubs,
+      DamagedCopies corrupt,
+      LongSupplier completedMillis) {
+    metrics.counter(
+        "skerry_storage_scrub_read_bytes_total",
+        "Encrypted bytes read by the scrubber.",
+        () -> scrubs.stream().mapToLong(scrub -> scrub.bytesRead().sum()).sum());
+    metrics.counter(
+        "skerry_storage_scrub_corrupt_replicas_total",
+        "Corrupt replicas found by the scrubber.",
+        () -> scrubs.stream().mapToLong(scrub -> scrub.found().sum()).sum());
+    metrics.gauge(
+        "skerry_storage_corrupt_replicas", "Corrupt replicas that await repair.", corrupt::size);
+    metrics.gauge(
+        "skerry_storage_scrub_last_completion_timestamp_seconds",
+        "Unix time of the last full scrub of the least recently scrubbed disk; 0 if none.",
+        () -> completedMillis.getAsLong() / 1_000.0);
   }
 }

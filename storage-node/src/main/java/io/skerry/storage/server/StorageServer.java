@@ -2,18 +2,24 @@ package io.skerry.storage.server;
 
 import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.heartbeat.HeartbeatClient;
+import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.runtime.Daemon;
+import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.GroupLoops;
-import io.skerry.storage.heartbeat.MembershipLoop;
-import io.skerry.storage.heartbeat.NodeProfile;
-import io.skerry.storage.heartbeat.ServersLog;
+import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.heartbeat.TaskDesk;
 import io.skerry.storage.heartbeat.TaskDesk.FetchLimits;
 import io.skerry.storage.rpc.ChunkCalls;
@@ -24,8 +30,6 @@ import io.skerry.storage.scrub.Doubts;
 import io.skerry.storage.scrub.Scrub;
 import io.skerry.storage.scrub.ScrubPace;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.RocksChunkStore;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.traffic.StallWatch;
 import io.skerry.storage.traffic.StreamLimit;
 import io.skerry.storage.traffic.TrafficCounters;
@@ -33,6 +37,7 @@ import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.PeerIdentity;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +47,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -53,7 +56,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One storage node, running.
-public final class StorageServer implements AutoCloseable {
+public final class StorageServer implements Daemon.Server {
   private static final Logger log = LoggerFactory.getLogger(StorageServer.class);
 
   /// Threads that may be inside RocksDB for callers; more only contend for the disk.
@@ -82,15 +85,16 @@ public final class StorageServer implements AutoCloseable {
   private final DamagedCopies damaged = new DamagedCopies(System::nanoTime);
   private final Doubts doubts = new Doubts(System::nanoTime);
   private final DiskSet disks;
-  private final MembershipLoop membership;
+  private final StorageMembership membership;
   private final List<Scrub> scrubs;
   private final ChunkPort port;
   private final StatusPort status;
-  private final CompletableFuture<Membership> ready;
+  private final HeartbeatClient heartbeats;
 
   private StorageServer(StorageConfig config) throws StartRefusedException, SSLException {
     this.config = config;
-    MutualTls tls = NodeCertificate.load(config, Clock.systemUTC().instant());
+    var identity = new PeerIdentity(config.cluster(), Role.STORAGE, config.node());
+    MutualTls tls = ServerCredentials.load(config.tls(), identity, Clock.systemUTC().instant());
     ChunkPort.tryOut(config.listen());
     ChunkPort.tryOut(config.statusListen());
     boolean started = false;
@@ -100,11 +104,11 @@ public final class StorageServer implements AutoCloseable {
       ScheduledExecutorService timer = timer();
       DataDirectory first = disks.directories().getFirst();
       KeptServers metadata =
-          new KeptServers(
-              config.metadataAddresses(), first.directory(), new ServersLog(), first::note);
+          new KeptServers(config.metadataAddresses(), first.directory(), first::note);
       PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
-      membership = kept(membership(tls, leaders, metadata));
+      membership = kept(new StorageMembership(leaders, disks, this::reported, this::failed));
+      heartbeats = kept(heartbeats(tls, leaders, metadata));
       TaskDesk desk = kept(desk(fetcher(peers, timer)));
       GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk, first));
       ChunkCalls calls = calls(workers, timer);
@@ -117,11 +121,11 @@ public final class StorageServer implements AutoCloseable {
                   membership,
                   new ChunkServiceEndpoint(calls, onward(peers, timer)),
                   workers));
-      NodeMetrics metrics = kept(new NodeMetrics(counters));
-      describe(metrics, calls, desk, groups);
-      ready = membership.start(() -> disks.store().failure().isPresent(), groups::follow);
+      ServerMetrics metrics = metrics(calls, desk, groups);
+      membership.addListener(groups::follow);
+      heartbeats.start();
       scrubs.forEach(Scrub::start);
-      status = kept(metrics.serve(config.statusListen(), this::health));
+      status = kept(new StatusPort(config.statusListen(), this::health, metrics::scrape));
       started = true;
     } finally {
       if (!started) {
@@ -136,17 +140,15 @@ public final class StorageServer implements AutoCloseable {
         disks.store(), fetcher, membership, disks::space, counters, damaged, limits);
   }
 
-  private MembershipLoop membership(MutualTls tls, PeerChannels leaders, KeptServers metadata) {
+  private HeartbeatClient heartbeats(MutualTls tls, PeerChannels leaders, KeptServers metadata) {
     Clock clock = Clock.systemUTC();
-    return new MembershipLoop(
-        profile(),
-        leaders,
-        metadata,
-        new CertificateRenewal(tls, config.tls().certificate(), clock),
-        disks,
-        this::reported,
-        System::nanoTime,
-        clock);
+    var certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
+    var source = new HeartbeatSource(profile(), certificate, clock);
+    return new HeartbeatClient(source, metadata, leaders::metadataChannel, membership);
+  }
+
+  private boolean failed() {
+    return disks.store().failure().isPresent();
   }
 
   /// A node whose disk hangs reports nothing until it answers again, so that others are used.
@@ -183,32 +185,22 @@ public final class StorageServer implements AutoCloseable {
     }
   }
 
-  /// Waits until the cluster has taken the node.
-  ///
-  /// @throws StartRefusedException if it never will
+  @Override
   public void awaitReady() throws StartRefusedException {
-    try {
-      Membership member = ready.join();
-      log.atInfo()
-          .addKeyValue("node", config.node())
-          .addKeyValue("id", member.node())
-          .addKeyValue("address", config.advertise())
-          .addKeyValue("status", config.statusListen())
-          .log("ready");
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof ChunkRefusedException refusal) {
-        throw new StartRefusedException(
-            "the cluster refuses this node: " + refusal.getMessage(), refusal);
-      }
-      throw e;
-    }
+    int id = heartbeats.awaitRegistration();
+    log.atInfo()
+        .addKeyValue("node", config.node())
+        .addKeyValue("id", id)
+        .addKeyValue("address", config.advertise())
+        .addKeyValue("status", config.statusListen())
+        .log("ready");
   }
 
   /// Waits until all disks have failed and the cluster knows it: for ever if all goes well.
   ///
   /// @return why
   public String awaitFailure() {
-    membership.gone().join();
+    heartbeats.awaitFailure();
     return disks.store().failure().orElse("the disk has failed");
   }
 
@@ -230,6 +222,7 @@ public final class StorageServer implements AutoCloseable {
   private NodeProfile profile() {
     return new NodeProfile(
         config.cluster(),
+        Role.STORAGE,
         config.node(),
         config.site(),
         config.rack(),
@@ -294,42 +287,18 @@ public final class StorageServer implements AutoCloseable {
         Clock.systemUTC());
   }
 
-  private void describe(NodeMetrics metrics, ChunkCalls calls, TaskDesk desk, GroupLoops groups) {
-    metrics.gauge("skerry.storage.serving", "1 while the node serves", () -> serving() ? 1 : 0);
-    metrics.describe(disks);
+  private ServerMetrics metrics(ChunkCalls calls, TaskDesk desk, GroupLoops groups) {
+    ServerMetrics metrics = kept(new ServerMetrics());
     metrics.gauge(
-        "skerry.storage.writes.active",
-        "Writes under way",
-        () -> calls.writes().admitted() + calls.puts().admitted());
-    metrics.gauge(
-        "skerry.storage.writes.waiting",
-        "Writes that wait",
-        () -> calls.writes().waiting() + calls.puts().waiting());
-    metrics.gauge("skerry.storage.reads.active", "Reads under way", () -> calls.reads().admitted());
-    metrics.gauge("skerry.storage.reads.waiting", "Reads that wait", () -> calls.reads().waiting());
-    metrics.gauge(
-        "skerry.storage.commits.waiting",
-        "Writes that wait for the disk",
-        () -> disks.sum(RocksChunkStore::waitingCommits));
-    metrics.gauge("skerry.storage.tasks.queued", "Instructions to do", desk::queued);
-    metrics.gauge("skerry.storage.fetches.running", "Copies being fetched", desk::fetching);
-    metrics.gauge("skerry.storage.tasks.unreported", "Results to report", groups::unreported);
-    metrics.counter(
-        "skerry.storage.scrub.read",
-        "Sealed bytes read to verify them",
-        "bytes",
-        scrubs.stream().map(Scrub::bytesRead).toList());
-    metrics.counter(
-        "skerry.storage.scrub.damaged",
-        "Damaged copies found on the disk",
-        "",
-        scrubs.stream().map(Scrub::found).toList());
-    metrics.gauge(
-        "skerry.storage.damaged.copies", "Damaged copies not replaced yet", damaged::size);
-    metrics.gauge(
-        "skerry.storage.scrub.ended.seconds",
-        "When all chunks had been read for the last time, in seconds since 1970; 0: never",
-        () -> allReadMillis() / 1_000.0);
+        "skerry_storage_serving",
+        "1 if the node has a valid lease and a working disk, otherwise 0.",
+        () -> serving() ? 1 : 0);
+    heartbeats.registerMetrics(metrics);
+    NodeMetrics.bindTraffic(metrics, counters);
+    NodeMetrics.bindDisks(metrics, disks);
+    NodeMetrics.bindQueues(metrics, calls, desk, groups);
+    NodeMetrics.bindScrub(metrics, scrubs, damaged, this::allReadMillis);
+    return metrics;
   }
 
   private boolean serving() {
@@ -349,7 +318,7 @@ public final class StorageServer implements AutoCloseable {
     } else if (serving()) {
       health.put("status", "ok");
     } else {
-      health.put("status", ready.isDone() ? "degraded" : "starting");
+      health.put("status", heartbeats.starting() ? "starting" : "degraded");
       health.put("problem", "no metadata leader has confirmed this node");
     }
     health.put("cluster", config.cluster());
@@ -374,13 +343,14 @@ public final class StorageServer implements AutoCloseable {
   /// Leaves the cluster, lets calls under way end, closes the store.
   @Override
   public void close() {
-    membership.leave();
+    heartbeats.leave();
     closeParts();
     log.atInfo().addKeyValue("node", config.node()).log("stopped");
   }
 
   /// Stops without notifying the cluster, which notices when the node's lease expires.
   public void abort() {
+    heartbeats.close();
     membership.close();
     port.abort();
     closeParts();

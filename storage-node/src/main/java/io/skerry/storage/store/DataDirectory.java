@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.IncarnationMemory;

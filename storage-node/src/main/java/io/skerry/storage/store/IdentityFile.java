@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -53,6 +53,11 @@ public final class PeerChannels implements AutoCloseable {
     return link(address, serverName).channel();
   }
 
+  /// Returns the channel to the metadata server at `host:port`.
+  public ManagedChannel metadataChannel(String address) {
+    return channel(address, ServerNames.ofRole(Role.METADATA));
+  }
+
   SilentSources silent() {
     return silent;
   }

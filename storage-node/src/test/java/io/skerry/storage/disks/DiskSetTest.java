@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -15,7 +16,6 @@ import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.testing.SealedChunk;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.StartRefusedException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

@@ -3,12 +3,17 @@ package io.skerry.storage.server;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.heartbeat.HeartbeatClient;
+import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkRef;
@@ -29,11 +34,8 @@ import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.chunk.Space;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.heartbeat.DiskReport;
-import io.skerry.storage.heartbeat.MembershipLoop;
-import io.skerry.storage.heartbeat.NodeProfile;
-import io.skerry.storage.heartbeat.ServersLog;
+import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.storage.testing.ChunkCaller;
 import io.skerry.storage.testing.MembershipDouble;
 import io.skerry.storage.testing.NodeFolder;
@@ -53,7 +55,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,20 +169,25 @@ final class MembershipTest {
     Path folder = Files.createDirectories(directory.resolve("s1"));
     IncarnationMemory incarnations =
         kept(DataDirectory.open(folder.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
-    MembershipLoop loop =
+    PeerChannels channels = kept(new PeerChannels(tls, "leaders"));
+    HeartbeatClient heartbeats =
         kept(
-            new MembershipLoop(
-                new NodeProfile("skerry-test", "s1", "a", "r1", "127.0.0.1:1"),
-                kept(new PeerChannels(tls, "leaders")),
-                new KeptServers(List.of(metadata.address()), folder, new ServersLog()),
-                new CertificateRenewal(tls, folder.resolve("unused"), Clock.systemUTC()),
-                incarnations,
-                () -> new DiskReport(new Space(1, 1), List.of(), ""),
-                System::nanoTime,
-                Clock.systemUTC()));
-    loop.start(failed::get, member -> {}).get(SOON.toSeconds(), TimeUnit.SECONDS);
+            new HeartbeatClient(
+                new HeartbeatSource(
+                    new NodeProfile("skerry-test", Role.STORAGE, "s1", "a", "r1", "127.0.0.1:1"),
+                    new CertificateRenewal(tls, folder.resolve("unused"), Clock.systemUTC()),
+                    Clock.systemUTC()),
+                new KeptServers(List.of(metadata.address()), folder),
+                channels::metadataChannel,
+                new StorageMembership(
+                    channels,
+                    incarnations,
+                    () -> new DiskReport(new Space(1, 1), List.of(), ""),
+                    failed::get)));
+    heartbeats.start();
+    assertTimeoutPreemptively(SOON, heartbeats::awaitRegistration);
     failed.set(true);
-    loop.gone().get(SOON.toSeconds(), TimeUnit.SECONDS);
+    assertTimeoutPreemptively(SOON, heartbeats::awaitFailure);
     assertTrue(metadata.beats().getLast().getStopping());
     int beats = metadata.beats().size();
     await()

@@ -3,6 +3,7 @@ package io.skerry.storage.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;

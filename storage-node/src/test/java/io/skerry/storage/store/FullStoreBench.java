@@ -1,5 +1,6 @@
 package io.skerry.storage.store;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.testing.SealedChunk;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;

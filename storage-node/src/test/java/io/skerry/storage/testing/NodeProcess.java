@@ -26,7 +26,10 @@ public final class NodeProcess implements AutoCloseable {
     NodeProcess node = start(folder);
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> Files.readString(folder.directory().resolve("log")).contains(" ready "));
+        .until(
+            () ->
+                Files.readString(folder.directory().resolve("log"))
+                    .contains("\"message\":\"ready\""));
     return node;
   }
 

@@ -4,12 +4,11 @@ import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.localcluster.ServerRole;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
-import io.skerry.metadata.server.Refusal;
 import io.skerry.storage.server.StorageServer;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.worker.WorkerServer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -54,10 +53,7 @@ final class InProcessServer {
         abort = server::close;
         inBackground(server::awaitReady);
       }
-    } catch (ConfigException
-        | Refusal
-        | StartRefusedException
-        | io.skerry.worker.StartRefusedException e) {
+    } catch (ConfigException | StartRefusedException e) {
       throw new IllegalStateException(config + ": " + e.getMessage(), e);
     }
   }

@@ -142,7 +142,7 @@ class BoundCodingTest {
               List<Long> held = new ArrayList<>();
               for (int i = first; i < first + expected.size(); i++) {
                 held.add(
-                    (long) StatusPages.metric(cluster, "s" + i, "skerry_storage_content_bytes")
+                    (long) StatusPages.metric(cluster, "s" + i, "skerry_storage_logical_bytes")
                         >> 20);
               }
               assertEquals(expected, held);

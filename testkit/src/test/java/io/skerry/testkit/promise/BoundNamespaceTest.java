@@ -131,7 +131,7 @@ class BoundNamespaceTest {
           .atMost(PATIENCE)
           .until(
               () ->
-                  (long) StatusPages.metric(cluster, node.getKey(), "skerry_storage_content_bytes"),
+                  (long) StatusPages.metric(cluster, node.getKey(), "skerry_storage_logical_bytes"),
               node.getValue()::equals);
     }
   }

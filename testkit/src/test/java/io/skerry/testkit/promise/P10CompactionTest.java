@@ -74,7 +74,7 @@ class P10CompactionTest {
       try {
         write(alice.files(), 250);
         assertTrue(extents(alice.files()) > 500);
-        while (StatusPages.metric(cluster, "w1", "skerry_worker_compacted_total") < 1) {
+        while (StatusPages.metric(cluster, "w1", "skerry_worker_ranges_compacted_total") < 1) {
           write(alice.files(), 5);
         }
         cluster.kill("w1");

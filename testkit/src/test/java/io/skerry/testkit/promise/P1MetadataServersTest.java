@@ -87,7 +87,7 @@ class P1MetadataServersTest {
         .cluster()
         .updateNamespace(
             "demo", NamespaceUpdate.builder().voters(List.of("m1", "m2", "m3", "m4")).build());
-    String changing = "skerry_group_voters_changing{group=\"1\"}";
+    String changing = "skerry_raft_voter_change_status{group=\"1\"}";
     String leader =
         await()
             .atMost(PATIENCE)

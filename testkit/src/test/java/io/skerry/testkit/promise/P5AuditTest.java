@@ -28,7 +28,6 @@ class P5AuditTest {
   private static List<String> audited(LocalCluster cluster) throws IOException {
     return Files.readAllLines(cluster.server("m1").log()).stream()
         .filter(line -> line.contains("\"audit\""))
-        .map(line -> line.replace("\\/", "/"))
         .toList();
   }
 

@@ -75,7 +75,8 @@ class P6CodingTest {
         await()
             .atMost(PATIENCE)
             .pollInterval(POLL)
-            .until(() -> StatusPages.metric(cluster, "w1", "skerry_worker_coded_total") >= 3);
+            .until(
+                () -> StatusPages.metric(cluster, "w1", "skerry_worker_chunks_encoded_total") >= 3);
         assertReadable(alice);
         // Three chunks in six fragments, one in three copies.
         awaitChunks(cluster, 3 * 6 + 3);

@@ -83,7 +83,7 @@ class P7LostDiskTest {
     disks.get(1).cut();
     write(admin, FILES, 2 * FILES);
     await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/two: "));
-    assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_lost"));
+    assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_failed"));
     awaitAllOnce(cluster, 2 * FILES);
 
     disks.get(0).hang();
@@ -108,7 +108,7 @@ class P7LostDiskTest {
             () ->
                 assertEquals(
                     bytes,
-                    (long) StatusPages.metric(cluster, "s1", "skerry_storage_content_bytes")));
+                    (long) StatusPages.metric(cluster, "s1", "skerry_storage_logical_bytes")));
   }
 
   private static void write(Skerry client, int from, int to) throws IOException {

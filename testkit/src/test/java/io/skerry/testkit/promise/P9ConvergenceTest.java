@@ -116,7 +116,7 @@ class P9ConvergenceTest {
       byte[] expected = Contents.of(0, rottingBytes(0));
       assertArrayEquals(expected, Contents.read(alice.files(), "/demo/r0"));
     }
-    return StatusPages.metric(cluster, node, "skerry_storage_scrub_damaged") == 1;
+    return StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total") == 1;
   }
 
   private static void awaitPaid(Skerry admin) {
@@ -194,9 +194,11 @@ class P9ConvergenceTest {
         .pollInterval(POLL)
         .until(
             () ->
-                StatusPages.metric(cluster, node, "skerry_storage_scrub_damaged") >= copies
-                    && StatusPages.metric(cluster, node, "skerry_storage_damaged_copies") == 0);
-    assertEquals(copies, StatusPages.metric(cluster, node, "skerry_storage_scrub_damaged"));
+                StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total")
+                        >= copies
+                    && StatusPages.metric(cluster, node, "skerry_storage_corrupt_replicas") == 0);
+    assertEquals(
+        copies, StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total"));
     assertTrue(StatusPages.metric(cluster, node, "skerry_storage_chunks_fetched") > 0);
   }
 

@@ -10,37 +10,29 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The metadata servers as a node knows them. It keeps them in a file, the version and then one
 /// address a line, so that it finds the cluster after a restart though all that it was configured
 /// with are gone. A file that cannot be read or written costs no more than that.
 public final class KeptServers {
+  private static final Logger LOG = LoggerFactory.getLogger(KeptServers.class);
   private static final String FILE = "metadata-servers";
 
   private final Path file;
-  private final Log log;
   private final Executor writer;
   private final KnownServers known;
 
-  /// Where the node's log is written.
-  public interface Log {
-    /// Others than before.
-    void changed(List<String> addresses);
-
-    /// The file cannot be read, or not be written.
-    void failed(IOException why);
-  }
-
   /// @param directory where the node may keep a file
-  public KeptServers(List<String> configured, Path directory, Log log) {
-    this(configured, directory, log, Runnable::run);
+  public KeptServers(List<String> configured, Path directory) {
+    this(configured, directory, Runnable::run);
   }
 
   /// @param writer runs the writes of the file, one at a time
-  public KeptServers(List<String> configured, Path directory, Log log, Executor writer) {
+  public KeptServers(List<String> configured, Path directory, Executor writer) {
     this.writer = writer;
     this.file = directory.resolve(FILE);
-    this.log = log;
     this.known = new KnownServers(configured, read());
   }
 
@@ -53,7 +45,7 @@ public final class KeptServers {
   public synchronized void learn(ServerList list) {
     List<String> before = known.told().addresses();
     if (known.learn(list) && !known.told().addresses().equals(before)) {
-      log.changed(known.told().addresses());
+      LOG.atInfo().addKeyValue("servers", known.told().addresses()).log("metadata servers changed");
       writer.execute(() -> write(known.told()));
     }
     Dialling.lookAhead(known.told().addresses());
@@ -66,7 +58,7 @@ public final class KeptServers {
       long version = first.matches("[0-9]{1,18}") ? Long.parseLong(first) : 0;
       return new KnownServers.Told(version, lines);
     } catch (IOException e) {
-      log.failed(e);
+      LOG.atWarn().addKeyValue("error", e.toString()).log("cannot read the metadata server list");
       return new KnownServers.Told(0, List.of());
     }
   }
@@ -80,7 +72,7 @@ public final class KeptServers {
       Files.write(fresh, lines);
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      log.failed(e);
+      LOG.atWarn().addKeyValue("error", e.toString()).log("cannot save the metadata server list");
     }
   }
 }

@@ -22,7 +22,7 @@ public final class Shortage {
   /// again is better than one that looks well without one of its loops.
   ///
   /// @param log is told of every thread that dies
-  public static void endWithoutThreads(Thread.UncaughtExceptionHandler log) {
+  static void endWithoutThreads(Thread.UncaughtExceptionHandler log) {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> {
           log.uncaughtException(thread, failure);

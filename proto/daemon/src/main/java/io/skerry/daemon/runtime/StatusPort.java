@@ -1,5 +1,6 @@
 package io.skerry.daemon.runtime;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -34,24 +35,25 @@ public final class StatusPort implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("status", true));
 
-  /// Writes fields as a JSON object.
-  public interface Json {
-    String of(Map<String, Object> fields) throws IOException;
-  }
-
   /// Begins to answer.
   ///
   /// @param health answered with 503 if its field "status" is "failed"
-  public StatusPort(
-      HostPort listen, Supplier<Map<String, Object>> health, Json json, Supplier<String> metrics)
-      throws IOException {
-    http = HttpServer.create(listen.socketAddress(), CONNECTIONS_MAX);
+  /// @throws StartRefusedException if the address cannot be bound
+  public StatusPort(HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
+      throws StartRefusedException {
+    try {
+      http = HttpServer.create(listen.socketAddress(), CONNECTIONS_MAX);
+    } catch (IOException e) {
+      throw new StartRefusedException(
+          "cannot listen on " + listen + " (statusListen): " + e.getMessage(), e);
+    }
+    JsonMapper json = new JsonMapper();
     page(
         "/health",
         exchange -> {
           Map<String, Object> fields = health.get();
           int code = "failed".equals(fields.get("status")) ? 503 : 200;
-          answer(exchange, code, "application/json", json.of(fields) + "\n");
+          answer(exchange, code, "application/json", json.writeValueAsString(fields) + "\n");
         });
     page(
         "/metrics",

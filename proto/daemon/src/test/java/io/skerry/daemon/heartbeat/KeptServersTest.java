@@ -2,34 +2,48 @@ package io.skerry.daemon.heartbeat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.skerry.proto.rpc.ServerList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
 
 /// A node finds the metadata servers again though those of its configuration are gone.
+@Isolated
 class KeptServersTest {
   private static final List<String> CONFIGURED = List.of("h:1", "h:2");
 
   @TempDir private Path directory;
-  private final List<String> failures = new ArrayList<>();
-  private final KeptServers.Log log =
-      new KeptServers.Log() {
-        @Override
-        public void changed(List<String> addresses) {}
+  private final Logger logger = (Logger) LoggerFactory.getLogger(KeptServers.class);
+  private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
-        @Override
-        public void failed(IOException why) {
-          failures.add(why.toString());
-        }
-      };
+  @BeforeEach
+  void captureLog() {
+    events.start();
+    logger.addAppender(events);
+  }
+
+  @AfterEach
+  void releaseLog() {
+    logger.detachAppender(events);
+  }
+
+  private long warnings() {
+    return events.list.stream().filter(event -> event.getLevel().equals(Level.WARN)).count();
+  }
 
   private KeptServers started() {
-    return new KeptServers(CONFIGURED, directory, log);
+    return new KeptServers(CONFIGURED, directory);
   }
 
   private static ServerList list(long version, String... addresses) {
@@ -55,7 +69,7 @@ class KeptServersTest {
     servers.learn(list(0, "h:9"));
     servers.learn(list(5, "no address", "h:port"));
     assertEquals(CONFIGURED, servers.all());
-    assertEquals(List.of(), failures);
+    assertEquals(0, warnings());
   }
 
   @Test
@@ -73,7 +87,7 @@ class KeptServersTest {
     Files.delete(directory);
     servers.learn(list(2, "h:3"));
     assertEquals(List.of("h:3", "h:1", "h:2"), servers.all());
-    assertEquals(1, failures.size(), failures.toString());
+    assertEquals(1, warnings());
     Files.createDirectory(directory);
     assertEquals(CONFIGURED, started().all());
   }

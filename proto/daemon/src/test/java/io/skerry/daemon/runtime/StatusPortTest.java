@@ -27,13 +27,10 @@ final class StatusPortTest {
   }
 
   @Test
-  void halfRequestsAreEndedAndOthersAnswered() throws IOException {
+  void halfRequestsAreEndedAndOthersAnswered() throws Exception {
     try (StatusPort port =
             new StatusPort(
-                new HostPort("127.0.0.1", freePort()),
-                () -> Map.of("status", "failed"),
-                Object::toString,
-                () -> "");
+                new HostPort("127.0.0.1", freePort()), () -> Map.of("status", "failed"), () -> "");
         Socket one = send(port, "GET /");
         Socket two = send(port, "GET /");
         Socket whole = send(port, "GET /health HTTP/1.0\r\n\r\n")) {

@@ -1,28 +1,26 @@
-package io.skerry.storage.heartbeat;
+package io.skerry.daemon.heartbeat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.daemon.heartbeat.KeptServers;
-import io.skerry.proto.types.Role;
-import io.skerry.storage.testing.TestAuthority;
-import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.transport.net.Dialling;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LeaderCallsTest {
-  /// gRPC throws this where it sets the deadline of a call, if its threads have just ended.
+final class LeaderClientTest {
+  /// gRPC throws this when it schedules a deadline on an event loop that has been shut down.
   @Test
-  void aCallThatMeetsTheEndOfItsNodeFailsLikeAnyOther(@TempDir Path folder) throws Exception {
-    KeptServers servers = new KeptServers(List.of("127.0.0.1:1"), folder, new ServersLog());
-    try (PeerChannels channels =
-        new PeerChannels(new TestAuthority("c1").issue(Role.STORAGE, "s1"), "leaders")) {
-      LeaderCalls leader = new LeaderCalls(channels, servers);
+  void rejectedExecutionDuringShutdownIsUnavailable(@TempDir Path directory) {
+    ManagedChannel channel = Dialling.to("127.0.0.1:1", "metadata").usePlaintext().build();
+    try {
+      var leader =
+          new LeaderClient(_ -> channel, new KeptServers(List.of("127.0.0.1:1"), directory));
       StatusRuntimeException failure =
           assertThrows(
               StatusRuntimeException.class,
@@ -32,6 +30,8 @@ final class LeaderCallsTest {
                         throw new RejectedExecutionException("event executor terminated");
                       }));
       assertEquals(Status.Code.UNAVAILABLE, failure.getStatus().getCode());
+    } finally {
+      channel.shutdownNow();
     }
   }
 }

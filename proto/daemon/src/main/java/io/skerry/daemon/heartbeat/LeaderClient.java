@@ -1,47 +1,47 @@
-package io.skerry.storage.heartbeat;
+package io.skerry.daemon.heartbeat;
 
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc.StorageMembershipServiceBlockingStub;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.proto.types.Role;
-import io.skerry.storage.transfer.PeerChannels;
-import io.skerry.transport.security.ServerNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Calls the leader of one metadata group, wherever it is: follows the hint of a server that is not
-/// it, else asks the next one. Used by one thread.
-final class LeaderCalls {
+/// Sends membership requests to the leader of one metadata group. Follows leader hints and
+/// otherwise tries the known servers in turn, with a two-second deadline each. Not thread-safe.
+public final class LeaderClient {
   private static final long DEADLINE_MILLIS = 2_000;
   private static final int EXTRA_ATTEMPTS = 2;
 
-  private final PeerChannels channels;
+  private final Function<String, Channel> channels;
   private final KeptServers servers;
   private String address;
   private int next;
 
-  LeaderCalls(PeerChannels channels, KeptServers servers) {
+  /// @param channels returns the channel to a metadata server's `host:port`; the caller closes it
+  public LeaderClient(Function<String, Channel> channels, KeptServers servers) {
     this.channels = channels;
     this.servers = servers;
     this.address = servers.all().getFirst();
   }
 
-  /// @throws StatusRuntimeException of the last server that was asked, or the leader's refusal
-  <T> T call(Function<StorageMembershipServiceBlockingStub, T> call) {
+  /// Runs `call` once per attempt and returns the first successful response.
+  ///
+  /// @throws StatusRuntimeException if the leader rejects the request or the last attempt fails
+  public <T> T call(Function<StorageMembershipServiceBlockingStub, T> call) {
     int attempts = servers.all().size() + EXTRA_ATTEMPTS;
     while (true) {
       try {
         return call.apply(stub());
       } catch (RejectedExecutionException e) {
-        // The threads of the channels have ended under a last call; uncaught, that ends in failure.
+        // The event loop of the channel was shut down during the call.
         throw Status.UNAVAILABLE
             .withDescription("this node is stopping")
             .withCause(e)
@@ -49,23 +49,21 @@ final class LeaderCalls {
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
         attempts--;
-        if (attempts == 0 || !elsewhere(detail)) {
+        if (attempts == 0 || !retryable(detail)) {
           throw e;
         }
         detail.ifPresent(it -> servers.learn(it.getServers()));
-        turn(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
+        switchServer(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
       }
     }
   }
 
   private StorageMembershipServiceBlockingStub stub() {
-    return StorageMembershipServiceGrpc.newBlockingStub(
-            channels.channel(address, ServerNames.ofRole(Role.METADATA)))
+    return StorageMembershipServiceGrpc.newBlockingStub(channels.apply(address))
         .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /// Whether another server may answer what this one did not.
-  private static boolean elsewhere(Optional<ErrorDetail> detail) {
+  private static boolean retryable(Optional<ErrorDetail> detail) {
     if (detail.isEmpty()) {
       return true;
     }
@@ -75,7 +73,7 @@ final class LeaderCalls {
     };
   }
 
-  private void turn(String hint) {
+  private void switchServer(String hint) {
     if (!hint.isEmpty() && !hint.equals(address)) {
       address = hint;
       return;
@@ -88,7 +86,7 @@ final class LeaderCalls {
     address = all.get(next);
   }
 
-  /// Who was asked last.
+  /// The server that was tried last.
   String address() {
     return address;
   }

@@ -1,10 +1,8 @@
-package io.skerry.storage.server;
+package io.skerry.daemon.tls;
 
-import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.TlsFiles;
-import io.skerry.daemon.tls.SecretModes;
+import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.Role;
-import io.skerry.storage.store.StartRefusedException;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -26,22 +24,25 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 
-/// Loads the node's certificate and refuses one with which nobody would talk to it.
-final class NodeCertificate {
+/// Loads a server's key and certificates, and rejects at startup what peers would reject later.
+public final class ServerCredentials {
 
-  private NodeCertificate() {}
+  private ServerCredentials() {}
 
-  /// @throws StartRefusedException with one line that names the file and what is wrong with it
-  static MutualTls load(StorageConfig config, Instant now) throws StartRefusedException {
-    TlsFiles files = config.tls();
+  /// Reads the PEM files and checks key permissions, validity, issuer, identity and the key pair.
+  ///
+  /// @param expected the identity that the certificate must carry
+  /// @throws StartRefusedException naming the file and its problem
+  public static MutualTls load(TlsFiles files, PeerIdentity expected, Instant now)
+      throws StartRefusedException {
     List<X509Certificate> chain = certificates(files.certificate());
     X509Certificate authority = certificates(files.ca()).getFirst();
     X509Certificate own = chain.getFirst();
     PrivateKey key = key(files.key());
-    checkTime(files.certificate(), own, now);
-    checkTime(files.ca(), authority, now);
+    checkTime(files.certificate(), own, now, expected.role());
+    checkTime(files.ca(), authority, now, expected.role());
     checkSigner(files, own, authority);
-    checkIdentity(config, own);
+    checkIdentity(files.certificate(), own, expected);
     checkPair(files, own.getPublicKey(), key);
     return new MutualTls(key, chain, authority);
   }
@@ -78,7 +79,7 @@ final class NodeCertificate {
 
   private static String text(Path file) throws StartRefusedException {
     try {
-      return Files.readString(file, StandardCharsets.US_ASCII);
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
       throw new StartRefusedException("no file " + file, e);
     } catch (IOException e) {
@@ -86,7 +87,7 @@ final class NodeCertificate {
     }
   }
 
-  private static void checkTime(Path file, X509Certificate certificate, Instant now)
+  private static void checkTime(Path file, X509Certificate certificate, Instant now, Role role)
       throws StartRefusedException {
     try {
       certificate.checkValidity(Date.from(now));
@@ -98,7 +99,8 @@ final class NodeCertificate {
               + certificate.getNotAfter().toInstant()
               + ", this machine's clock says "
               + now
-              + ": set the clock right, or join again with a new token",
+              + ": set the clock right, or "
+              + (role == Role.METADATA ? "renew the certificate" : "join again with a new token"),
           e);
     } catch (CertificateNotYetValidException e) {
       throw new StartRefusedException(
@@ -125,14 +127,13 @@ final class NodeCertificate {
     }
   }
 
-  private static void checkIdentity(StorageConfig config, X509Certificate own)
+  private static void checkIdentity(Path file, X509Certificate own, PeerIdentity expected)
       throws StartRefusedException {
     Optional<PeerIdentity> found = PeerIdentity.of(own);
-    PeerIdentity expected = new PeerIdentity(config.cluster(), Role.STORAGE, config.node());
     if (!found.equals(Optional.of(expected))) {
       throw new StartRefusedException(
           "certificate "
-              + config.tls().certificate()
+              + file
               + " is of "
               + found.map(PeerIdentity::uri).orElse("nobody in a Skerry cluster")
               + ", not of "

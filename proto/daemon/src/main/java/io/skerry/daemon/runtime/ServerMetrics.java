@@ -1,0 +1,71 @@
+package io.skerry.daemon.runtime;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.function.DoubleSupplier;
+
+/// The Prometheus metrics of one server, including the standard JVM metrics. Thread-safe.
+///
+/// Names are given as exported: snake case, in base units (`_bytes`, `_seconds`), and ending in
+/// `_total` for counters. Values are read at each scrape. Register metrics at startup, because
+/// docs/reference/metrics.md is generated from newly started servers.
+public final class ServerMetrics implements AutoCloseable {
+  private final PrometheusMeterRegistry registry;
+  private final JvmGcMetrics gc;
+  private final Tags labels;
+
+  private ServerMetrics(PrometheusMeterRegistry registry, JvmGcMetrics gc, Tags labels) {
+    this.registry = registry;
+    this.gc = gc;
+    this.labels = labels;
+  }
+
+  public ServerMetrics() {
+    this(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), new JvmGcMetrics(), Tags.empty());
+    gc.bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ClassLoaderMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+  }
+
+  /// Returns a view that adds a label to the metrics registered through it. Do not close the view.
+  public ServerMetrics withLabel(String name, String value) {
+    return new ServerMetrics(registry, gc, labels.and(name, value));
+  }
+
+  /// Registers a value that can rise and fall.
+  public void gauge(String name, String help, DoubleSupplier value) {
+    Gauge.builder(name, value::getAsDouble).description(help).tags(labels).register(registry);
+  }
+
+  /// Registers a value that only increases.
+  public void counter(String name, String help, DoubleSupplier value) {
+    // Micrometer references the state object weakly, but the function strongly.
+    FunctionCounter.builder(name, this, _ -> value.getAsDouble())
+        .description(help)
+        .tags(labels)
+        .register(registry);
+  }
+
+  /// Returns all metrics in the Prometheus text format.
+  public String scrape() {
+    return registry.scrape();
+  }
+
+  @Override
+  public void close() {
+    gc.close();
+    registry.close();
+  }
+}
