@@ -2,6 +2,7 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -56,7 +57,7 @@ public final class CodedChunks {
 
   private static boolean atHand(StateReader state, Chunk chunk) {
     return holders(state, chunk).stream()
-        .filter(node -> !SweepStep.differs(state, chunk.pg(), node))
+        .filter(node -> !mayLackChunks(state, chunk.pg(), node))
         .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
   }
 
@@ -78,8 +79,7 @@ public final class CodedChunks {
                     other ->
                         holders(state, other).stream()
                             .anyMatch(
-                                node ->
-                                    node != without && !SweepStep.differs(state, other.pg(), node)))
+                                node -> node != without && !mayLackChunks(state, other.pg(), node)))
                 .count()
             >= chunk.get().coded().orElseThrow().coding().data();
   }
@@ -106,5 +106,11 @@ public final class CodedChunks {
   private static boolean owes(StateReader state, int node, Chunk chunk) {
     ChunkId id = chunk.id();
     return state.get(Debt.key(node, chunk.pg(), id)).isPresent();
+  }
+
+  /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
+  /// vouches for no chunk.
+  public static boolean mayLackChunks(StateReader state, int pg, int node) {
+    return state.get(Divergence.key(pg, node)).filter(Divergence::mayLack).isPresent();
   }
 }

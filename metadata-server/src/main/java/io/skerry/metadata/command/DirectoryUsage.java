@@ -83,7 +83,7 @@ final class DirectoryUsage {
       boolean stays =
           !child.directory()
               && child.links() > 1
-              && (quota == 0 || quota != RecountStep.counting(own, entry.namespace()))
+              && (quota == 0 || quota != RecountWalk.scannedDirectory(own, entry.namespace()))
               && entries.gone().stream()
                   .anyMatch(old -> old.child().equals(entry.child()) && quotaAround(old) == quota);
       if (stays || child.extras().quota() == quota) {

@@ -31,15 +31,9 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     this(nowNanos, namespace, beforeNanos, rowsMax, 0);
   }
 
-  /// Whether the trash of a namespace is known to hold nothing.
-  public static boolean empty(StateReader state, int namespace) {
-    return last(state, Counter.Kind.TRASH_GONE, namespace)
-        == last(state, Counter.Kind.TRASH, namespace);
-  }
-
   /// What has been in the trash of a namespace for longest.
   public static Optional<Trashed> oldest(StateReader state, int namespace) {
-    if (empty(state, namespace)) {
+    if (TrashRoom.isTrashEmpty(state, namespace)) {
       return Optional.empty();
     }
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
@@ -48,7 +42,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
 
   /// The next step for a namespace, if one is due.
   public static Optional<ExpireTrash> due(StateReader state, Namespace namespace, long nowNanos) {
-    if (empty(state, namespace.id())) {
+    if (TrashRoom.isTrashEmpty(state, namespace.id())) {
       return Optional.empty();
     }
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace.id());

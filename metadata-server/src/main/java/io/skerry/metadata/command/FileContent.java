@@ -1,9 +1,11 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.BackupHolds;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
+import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.Overlay;
@@ -11,6 +13,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// The extents of one file and what hangs on them: live bytes of chunks, garbage, uses of file
@@ -243,7 +246,7 @@ final class FileContent {
       state.delete(chunk.key());
       state.delete(InlineBytes.key(id));
       state.add(Counter.Kind.INLINE_BYTES, 0, -chunk.length());
-    } else if (!ReleaseHeld.hold(state, chunk)) {
+    } else if (!retainForBackup(state, chunk)) {
       state.delete(chunk.key());
       CodedChunks.discard(state, chunk, notBeforeMillis);
     }
@@ -272,5 +275,21 @@ final class FileContent {
     } else {
       state.put(key);
     }
+  }
+
+  /// A chunk has lost its last reference. If a backup may know it, it stays as it is, without live
+  /// bytes.
+  ///
+  /// @return whether it stays
+  static boolean retainForBackup(Overlay state, Chunk dead) {
+    Optional<BackupHolds> holds = state.get(BackupHolds.only());
+    if (holds.filter(row -> row.covers(dead.id())).isEmpty()) {
+      return false;
+    }
+    state.put(dead.withLiveBytes(0));
+    CodedChunks.fragments(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
+    state.put(new HeldChunk(holds.get().newest(), dead.id()));
+    state.add(Counter.Kind.HELD_BYTES, 0, dead.length());
+    return true;
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
@@ -21,7 +22,7 @@ public final class FileKeys {
     if (row.keyVersion() == 1 && !row.erased()) {
       return false;
     }
-    int oldest = RewrapFileKeys.oldest(state, namespace);
+    int oldest = oldestKeyVersion(state, namespace);
     return state
         .get(FileKey.key(namespace, id))
         .filter(key -> key.wrapped().version() >= oldest)
@@ -62,5 +63,12 @@ public final class FileKeys {
       throw new RejectedException(ErrorCode.RETRY, "The namespace has got another key");
     }
     state.put(new FileKey(namespace, id, wrapped, 0, true));
+  }
+
+  /// The oldest version of a namespace's key that may wrap a file key which can still be opened.
+  public static int oldestKeyVersion(StateReader state, int namespace) {
+    long version =
+        state.get(Counter.key(Counter.Kind.KEYS_UNDER, namespace)).map(Counter::last).orElse(0L);
+    return Math.max(1, (int) version);
   }
 }

@@ -59,7 +59,7 @@ final class QuotaTrees {
   ///
   /// @return whether it is
   boolean countLater(Inode top, long quota) throws RejectedException {
-    long counting = RecountStep.counting(state, top.namespace());
+    long counting = RecountWalk.scannedDirectory(state, top.namespace());
     boolean later = counting != 0 && overBorder(top, quota, counting);
     if (later) {
       new RecountWalk(state, counting, /* rowsMax= */ 0).count(top, quota);
@@ -118,7 +118,7 @@ final class QuotaTrees {
     DirectoryQuota row =
         state.get(DirectoryQuota.key(directory.namespace(), directory.id())).orElseThrow();
     if (row.outer() != quota) {
-      if (RecountStep.counting(state, row.namespace()) == directory.id().value()) {
+      if (RecountWalk.scannedDirectory(state, row.namespace()) == directory.id().value()) {
         throw new RejectedException(
             ErrorCode.CROSS_NAMESPACE,
             "A directory cannot come under another quota while its own is being counted");

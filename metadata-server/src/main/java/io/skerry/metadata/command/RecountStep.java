@@ -5,7 +5,6 @@ import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.metadata.state.StateReader;
 import java.util.List;
 
 /// Counts some more of a large directory that has got its first quota. Outcome: 1 if there is more
@@ -13,10 +12,6 @@ import java.util.List;
 ///
 /// @param rowsMax inodes and extents to look at, about
 public record RecountStep(int namespace, int rowsMax) implements Command {
-  /// The inode of the directory that is being counted in a namespace; 0 for none.
-  public static long counting(StateReader state, int namespace) {
-    return state.get(Counter.key(Counter.Kind.RECOUNTED, namespace)).map(Counter::last).orElse(0L);
-  }
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -25,7 +20,8 @@ public record RecountStep(int namespace, int rowsMax) implements Command {
       state.delete(Counter.key(Counter.Kind.RECOUNTED, namespace));
       return Outcome.done(0L);
     }
-    RecountWalk walk = new RecountWalk(state, counting(state, namespace), rowsMax);
+    RecountWalk walk =
+        new RecountWalk(state, RecountWalk.scannedDirectory(state, namespace), rowsMax);
     for (Recount row : next) {
       state.delete(row.key());
       if (!walk.resume(row)) {

@@ -1,11 +1,13 @@
 package io.skerry.metadata.command;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Recount;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,7 +17,7 @@ import java.util.TreeMap;
 
 /// Has the entries of directories counted where their directories are, depth first, as far as one
 /// command may. Where it stops it leaves {@link Recount} rows, for {@link RecountStep} (ADR 0079).
-final class RecountWalk {
+public final class RecountWalk {
   /// Read again behind each directory that is entered.
   private static final int PAGE = 32;
 
@@ -104,7 +106,7 @@ final class RecountWalk {
   /// No name takes a file out of a quota in which it may have another one.
   private boolean comesIn(Inode file, long by) {
     long from = file.extras().quota();
-    long counting = RecountStep.counting(state, file.namespace());
+    long counting = scannedDirectory(state, file.namespace());
     return by == quota
         && ((counting != 0 && counting != quota)
             || state
@@ -115,5 +117,10 @@ final class RecountWalk {
 
   private static Recount begun(Inode directory) {
     return new Recount(directory.namespace(), directory.id(), Optional.empty());
+  }
+
+  /// The inode of the directory that is being counted in a namespace; 0 for none.
+  public static long scannedDirectory(StateReader state, int namespace) {
+    return state.get(Counter.key(Counter.Kind.RECOUNTED, namespace)).map(Counter::last).orElse(0L);
   }
 }

@@ -7,7 +7,6 @@ import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
-import java.util.Optional;
 
 /// Chunks that no backup needs any more become garbage. Decided here, whatever the caller believes
 /// to know. Outcome: how many they were.
@@ -17,22 +16,6 @@ public record ReleaseHeld(long nowMillis, List<HeldChunk> chunks) implements Com
 
   public ReleaseHeld {
     chunks = List.copyOf(chunks);
-  }
-
-  /// A chunk has lost its last reference. If a backup may know it, it stays as it is, without live
-  /// bytes.
-  ///
-  /// @return whether it stays
-  static boolean hold(Overlay state, Chunk dead) {
-    Optional<BackupHolds> holds = state.get(BackupHolds.only());
-    if (holds.filter(row -> row.covers(dead.id())).isEmpty()) {
-      return false;
-    }
-    state.put(dead.withLiveBytes(0));
-    CodedChunks.fragments(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
-    state.put(new HeldChunk(holds.get().newest(), dead.id()));
-    state.add(Counter.Kind.HELD_BYTES, 0, dead.length());
-    return true;
   }
 
   @Override

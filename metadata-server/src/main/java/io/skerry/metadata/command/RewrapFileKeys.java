@@ -34,12 +34,7 @@ public record RewrapFileKeys(
 
   /// Whether no file key is left that a former key of the namespace opens.
   public static boolean done(StateReader state, Namespace namespace) {
-    return oldest(state, namespace.id()) >= namespace.keyVersion();
-  }
-
-  /// The oldest version of a namespace's key that may wrap a file key which can still be opened.
-  public static int oldest(StateReader state, int namespace) {
-    return Math.max(1, (int) count(state, Counter.Kind.KEYS_UNDER, namespace));
+    return FileKeys.oldestKeyVersion(state, namespace.id()) >= namespace.keyVersion();
   }
 
   /// The next step. None if all is done, or if the group has not heard of the present key: until
@@ -103,7 +98,7 @@ public record RewrapFileKeys(
 
   /// Those versions.
   public static List<Integer> lackedKeys(StateReader root, StateReader data, Namespace namespace) {
-    return IntStream.range(oldest(data, namespace.id()), namespace.keyVersion())
+    return IntStream.range(FileKeys.oldestKeyVersion(data, namespace.id()), namespace.keyVersion())
         .filter(version -> root.get(FormerKey.key(namespace.id(), version)).isEmpty())
         .boxed()
         .toList();

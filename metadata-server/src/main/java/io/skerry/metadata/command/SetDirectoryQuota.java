@@ -51,7 +51,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       }
       return;
     }
-    if (RecountStep.counting(state, top.namespace()) != 0) {
+    if (RecountWalk.scannedDirectory(state, top.namespace()) != 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           "Another large directory of this namespace is being counted for its quota; try later");

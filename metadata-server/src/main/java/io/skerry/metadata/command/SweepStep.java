@@ -2,7 +2,6 @@ package io.skerry.metadata.command;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -232,13 +231,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
   private static Stream<Integer> vouching(StateReader state, PlacementGroup group) {
     return group.full().stream()
         .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
-        .filter(node -> !differs(state, group.id(), node));
-  }
-
-  /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
-  /// vouches for no chunk.
-  public static boolean differs(StateReader state, int pg, int node) {
-    return state.get(Divergence.key(pg, node)).filter(Divergence::mayLack).isPresent();
+        .filter(node -> !CodedChunks.mayLackChunks(state, group.id(), node));
   }
 
   /// Nodes that are to delete the chunk: those that are told so already, and this one.

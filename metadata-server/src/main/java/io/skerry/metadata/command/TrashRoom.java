@@ -22,7 +22,7 @@ public final class TrashRoom {
     int namespace = full.scope();
     Namespace.Quota quota = state.get(Namespace.key(namespace)).orElseThrow().quota();
     boolean bytes = full.kind() == Counter.Kind.BYTES_LIVE;
-    if (ExpireTrash.empty(state, namespace) || missing > (bytes ? quota.bytes() : quota.inodes())) {
+    if (isTrashEmpty(state, namespace) || missing > (bytes ? quota.bytes() : quota.inodes())) {
       return;
     }
     Counter.Kind kind = bytes ? Counter.Kind.ROOM_WANTED : Counter.Kind.INODES_WANTED;
@@ -59,5 +59,11 @@ public final class TrashRoom {
 
   private static long last(StateReader state, Counter.Kind kind, int namespace) {
     return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  }
+
+  /// Whether the trash of a namespace is known to hold nothing.
+  public static boolean isTrashEmpty(StateReader state, int namespace) {
+    return last(state, Counter.Kind.TRASH_GONE, namespace)
+        == last(state, Counter.Kind.TRASH, namespace);
   }
 }

@@ -92,7 +92,7 @@ final class Usage {
     }
     String what = ofBytes ? " bytes" : " files and directories";
     String trash =
-        ExpireTrash.empty(before, counter.scope())
+        TrashRoom.isTrashEmpty(before, counter.scope())
             ? ""
             : ", some of them in its trash: the oldest go now, try again";
     return Optional.of(

@@ -43,8 +43,8 @@ public final class BackupReport {
   }
 
   /// The same as a problem, when storage nodes are short of space.
-  static HealthCheck.Problem shortage(String held) {
-    return new HealthCheck.Problem(
+  static HealthProblem shortage(String held) {
+    return new HealthProblem(
         "backups",
         held + "; storage nodes are short of space",
         "it is deleted when no backup needs it any more",
@@ -52,12 +52,12 @@ public final class BackupReport {
   }
 
   /// What a person must do after a restore.
-  static Optional<HealthCheck.Problem> restored(RootRows rows) {
+  static Optional<HealthProblem> restored(RootRows rows) {
     return rows.cluster()
         .filter(cluster -> cluster.older() == ClusterIdentity.Older.KEPT)
         .map(
             cluster ->
-                new HealthCheck.Problem(
+                new HealthProblem(
                     "restore",
                     "the cluster was restored from a backup; what was written after that is on the"
                         + " storage nodes still, and unknown",

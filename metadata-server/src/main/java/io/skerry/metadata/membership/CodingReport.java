@@ -29,14 +29,14 @@ final class CodingReport {
             .toList();
   }
 
-  List<HealthCheck.Problem> problems() {
-    List<HealthCheck.Problem> problems = new ArrayList<>();
+  List<HealthProblem> problems() {
+    List<HealthProblem> problems = new ArrayList<>();
     for (Namespace namespace : coding) {
       Namespace.Policy policy = namespace.policy();
       Stripes.Kind kind = Stripes.Kind.of(policy.coding().orElseThrow().coding(), policy.sites());
       if (Stripes.asGroups(rows.placementGroups(), kind).isEmpty()) {
         problems.add(
-            new HealthCheck.Problem(
+            new HealthProblem(
                 "namespace " + namespace.name(),
                 tooFewNodes(kind),
                 "they stay in copies, which are as safe and take more room",
@@ -48,7 +48,7 @@ final class CodingReport {
         rows.nodes().stream().anyMatch(node -> node.role() == Role.WORKER && node.up());
     if (!coding.isEmpty() && !worker) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "files",
               "old contents are to lie in fragments, and no worker runs that could cut them",
               "they stay in copies, which are as safe and take more room",
@@ -57,7 +57,7 @@ final class CodingReport {
     List<Integer> risky = risky();
     if (!risky.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "placement groups",
               "at risk, no more fragments may be lost: " + named(risky),
               "what is missing is made of the other fragments, where there are nodes for it",

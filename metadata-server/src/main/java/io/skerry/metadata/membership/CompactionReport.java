@@ -53,7 +53,7 @@ public final class CompactionReport {
   }
 
   /// That nobody compacts files, once it matters.
-  Optional<HealthCheck.Problem> problem(RootRows rows) {
+  Optional<HealthProblem> problem(RootRows rows) {
     boolean worker = rows.nodes().stream().anyMatch(CompactionReport::works);
     boolean notable =
         areas.size() >= AREAS_NOTABLE
@@ -61,7 +61,7 @@ public final class CompactionReport {
     return worker || !notable
         ? Optional.empty()
         : Optional.of(
-            new HealthCheck.Problem(
+            new HealthProblem(
                 "files",
                 "some are in very many pieces, and no worker runs that could compact them",
                 "they are read and written all the same, more slowly, and take more space",

@@ -38,7 +38,7 @@ final class DivergenceReport {
   /// Adds what is wrong.
   ///
   /// @return pairs of a placement group and a node that differ
-  long addProblems(List<HealthCheck.Problem> problems) {
+  long addProblems(List<HealthProblem> problems) {
     Map<Integer, List<Divergence>> byNode = new TreeMap<>();
     long unreplaced = 0;
     for (StateReader state : groups) {
@@ -50,7 +50,7 @@ final class DivergenceReport {
     byNode.forEach((node, found) -> addProblems(name(node), found, problems));
     if (unreplaced > 0) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "copies",
               "data may be lost: of %d chunks no good copy is known, a bad one is kept"
                   .formatted(unreplaced),
@@ -65,14 +65,13 @@ final class DivergenceReport {
     return rows.node(node).map(Node::name).orElse("number " + node);
   }
 
-  private void addProblems(
-      String node, List<Divergence> found, List<HealthCheck.Problem> problems) {
+  private void addProblems(String node, List<Divergence> found, List<HealthProblem> problems) {
     List<Divergence> differing = found.stream().filter(Divergence::differs).toList();
     int kept = found.stream().mapToInt(Divergence::kept).sum();
     if (!differing.isEmpty()) {
       boolean many = differing.stream().anyMatch(row -> row.searches() >= SEARCHES_MANY);
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "storage node " + node,
               "does not hold what it should in %d placement groups: %s"
                   .formatted(differing.size(), named(differing)),
@@ -91,7 +90,7 @@ final class DivergenceReport {
             .toList();
     if (!uncompared.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "storage node " + node,
               "its copies are not compared in %d placement groups, so a loss would not show: %s"
                   .formatted(uncompared.size(), named(uncompared)),
@@ -102,7 +101,7 @@ final class DivergenceReport {
     }
     if (kept > 0) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "storage node " + node,
               "has %d chunks that nothing refers to and that are not of this incarnation"
                   .formatted(kept),

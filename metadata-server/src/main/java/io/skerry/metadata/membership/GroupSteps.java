@@ -6,6 +6,7 @@ import io.skerry.metadata.command.EndSession;
 import io.skerry.metadata.command.ForgetNode;
 import io.skerry.metadata.command.NoteRecoding;
 import io.skerry.metadata.command.RecountStep;
+import io.skerry.metadata.command.RecountWalk;
 import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Debt;
@@ -198,7 +199,7 @@ public final class GroupSteps {
       return false;
     }
     try (View view = replica.appliedView()) {
-      return RecountStep.counting(view, namespace.id()) != 0;
+      return RecountWalk.scannedDirectory(view, namespace.id()) != 0;
     }
   }
 

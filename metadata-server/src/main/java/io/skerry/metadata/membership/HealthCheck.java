@@ -46,12 +46,6 @@ public final class HealthCheck {
     FAILED
   }
 
-  /// One thing that is wrong.
-  ///
-  /// @param doing what the cluster does about it
-  /// @param todo what a person should do; empty if nothing
-  public record Problem(String subject, String what, String doing, String todo) {}
-
   /// The whole.
   ///
   /// @param debts copies still to be made
@@ -61,7 +55,7 @@ public final class HealthCheck {
   ///   status
   public record Report(
       Status status,
-      List<Problem> problems,
+      List<HealthProblem> problems,
       long debts,
       long divergent,
       List<String> activities,
@@ -88,7 +82,7 @@ public final class HealthCheck {
   /// Looks at everything now.
   public Report report() {
     RootRows rows = directory.current();
-    List<Problem> problems = new ArrayList<>();
+    List<HealthProblem> problems = new ArrayList<>();
     List<Node> storage = rows.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
     new PeerHealth(groups, ledger).addProblems(rows, problems);
     new KeyHealth(rows).addProblems(ledger.voters(), problems);
@@ -156,10 +150,10 @@ public final class HealthCheck {
     return warnings;
   }
 
-  private static void addLacking(long lacking, List<Problem> problems) {
+  private static void addLacking(long lacking, List<HealthProblem> problems) {
     if (lacking > 0) {
       problems.add(
-          new Problem(
+          new HealthProblem(
               "copies",
               lacking + (lacking == 1 ? " copy is" : " copies are") + " still to be made",
               "the nodes that should have them fetch them when they are up",
@@ -172,19 +166,19 @@ public final class HealthCheck {
         .formatted(token.role().word(), token.name(), token.name());
   }
 
-  private long addDivergences(RootRows rows, List<Problem> problems) {
+  private long addDivergences(RootRows rows, List<HealthProblem> problems) {
     return RepairFacts.of(
         groups.data(), facts -> new DivergenceReport(facts.groups(), rows).addProblems(problems));
   }
 
   /// Whether every group has a leader. Group 0 has: its leader is the one that looks.
-  private boolean addGroupProblems(List<Problem> problems) {
+  private boolean addGroupProblems(List<HealthProblem> problems) {
     boolean led = true;
     for (GroupReplica replica : groups.data()) {
       if (replica.leaderAddress().isEmpty() || outvoted(replica)) {
         led = false;
         problems.add(
-            new Problem(
+            new HealthProblem(
                 "group " + replica.group(),
                 "no leader is known: its namespaces can be neither read nor changed, and no drain"
                     + " or backup ends",
@@ -203,11 +197,11 @@ public final class HealthCheck {
     return !replica.leading() && 2 * down >= Math.max(1, members.size());
   }
 
-  private void addWorkerProblems(RootRows rows, List<Problem> problems) {
+  private void addWorkerProblems(RootRows rows, List<HealthProblem> problems) {
     for (Node node : rows.nodes()) {
       if (node.role() == Role.WORKER && !node.up()) {
         problems.add(
-            new Problem(
+            new HealthProblem(
                 "worker " + node.name(),
                 "down, last heard of %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
                 "nothing waits for it",
@@ -216,11 +210,11 @@ public final class HealthCheck {
     }
   }
 
-  private void addNodeProblems(Node node, RepairReport repair, List<Problem> problems) {
+  private void addNodeProblems(Node node, RepairReport repair, List<HealthProblem> problems) {
     String subject = "storage node " + node.name();
     if (!node.up() && !repair.replaced(node)) {
       problems.add(
-          new Problem(
+          new HealthProblem(
               subject,
               "down, last heard of %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
               repair.doingAbout(node),
@@ -230,7 +224,7 @@ public final class HealthCheck {
     Node.Space space = space(node);
     if (node.up() && space.full()) {
       problems.add(
-          new Problem(
+          new HealthProblem(
               subject,
               "the disk of %s is full: nothing of its %d MiB is free beyond its reserve"
                   .formatted(node.name(), mebibytes(space.capacityBytes())),
@@ -238,7 +232,7 @@ public final class HealthCheck {
               "delete files, free space on its disk or add storage nodes"));
     } else if (low(node)) {
       problems.add(
-          new Problem(
+          new HealthProblem(
               subject,
               "%d MiB free of %d MiB"
                   .formatted(mebibytes(space.freeBytes()), mebibytes(space.capacityBytes())),
@@ -257,7 +251,8 @@ public final class HealthCheck {
   }
 
   /// Whether every namespace can be written.
-  private boolean addPlacementProblems(RootRows rows, List<Node> storage, List<Problem> problems) {
+  private boolean addPlacementProblems(
+      RootRows rows, List<Node> storage, List<HealthProblem> problems) {
     boolean writable = true;
     for (var namespace : rows.namespaces()) {
       int copies = namespace.policy().copies();
@@ -271,7 +266,7 @@ public final class HealthCheck {
           sites.names().stream().filter(site -> at(up, site) < sites.at(site)).findFirst();
       if (lacking.isPresent()) {
         problems.add(
-            new Problem(
+            new HealthProblem(
                 "namespace " + namespace.name(),
                 "bound to %s, and %d storage nodes are up at %s"
                     .formatted(sites, at(up, lacking.get()), lacking.get()),
@@ -279,7 +274,7 @@ public final class HealthCheck {
                 "start or add storage nodes at " + lacking.get()));
       } else if (!placed) {
         problems.add(
-            new Problem(
+            new HealthProblem(
                 "namespace " + namespace.name(),
                 "no placement group of %d copies, %d storage nodes are up"
                     .formatted(copies, up.size()),

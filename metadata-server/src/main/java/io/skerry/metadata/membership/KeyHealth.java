@@ -14,7 +14,7 @@ final class KeyHealth {
     this.rows = rows;
   }
 
-  void addProblems(List<NodeLedger.Voter> servers, List<HealthCheck.Problem> problems) {
+  void addProblems(List<NodeLedger.Voter> servers, List<HealthProblem> problems) {
     for (NodeLedger.Voter server : servers) {
       server
           .report()
@@ -25,11 +25,11 @@ final class KeyHealth {
     }
   }
 
-  private Optional<HealthCheck.Problem> problem(String server, KeysHeld held) {
+  private Optional<HealthProblem> problem(String server, KeysHeld held) {
     String subject = "metadata server " + server;
     if (!held.problem().isEmpty()) {
       return Optional.of(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "cannot use its master key: " + held.problem(),
               "it goes on with the keys in memory; restarts, backups, new namespaces and changes of"
@@ -42,7 +42,7 @@ final class KeyHealth {
             .filter(name -> !held.masters().isEmpty() && !held.masters().contains(name));
     return lacks.map(
         name ->
-            new HealthCheck.Problem(
+            new HealthProblem(
                 subject,
                 "lacks master key " + name + ", which wraps the cluster's secrets",
                 "it goes on with the keys in memory, and cannot be started again",

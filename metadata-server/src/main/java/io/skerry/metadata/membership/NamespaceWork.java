@@ -2,7 +2,7 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.ExpireTrash;
 import io.skerry.metadata.command.Recoding;
-import io.skerry.metadata.command.RecountStep;
+import io.skerry.metadata.command.RecountWalk;
 import io.skerry.metadata.command.TrashRoom;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Trashed;
@@ -46,7 +46,7 @@ final class NamespaceWork {
 
   /// @param state of its group
   void add(StateReader state, Namespace namespace) {
-    if (RecountStep.counting(state, namespace.id()) != 0) {
+    if (RecountWalk.scannedDirectory(state, namespace.id()) != 0) {
       say(namespace, "counts a large directory for its first quota, which is not exact until then");
     }
     addRecoding(state, namespace);

@@ -87,12 +87,12 @@ public final class NodeProbes {
     }
   }
 
-  synchronized Optional<HealthCheck.Problem> problem(Node node) {
+  synchronized Optional<HealthProblem> problem(Node node) {
     return Optional.ofNullable(probed.get(node.id()))
         .filter(it -> it.missedBy.size() == MISSES)
         .map(
             it ->
-                new HealthCheck.Problem(
+                new HealthProblem(
                     "storage node " + node.name(),
                     "it reports, but %s cannot connect to it at %s"
                         .formatted(String.join(", ", new TreeSet<>(it.missedBy)), it.address),

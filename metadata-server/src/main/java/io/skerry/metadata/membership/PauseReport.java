@@ -28,12 +28,12 @@ record PauseReport(Map<Job, Duration> left) {
     return new PauseReport(left);
   }
 
-  List<HealthCheck.Problem> problems() {
+  List<HealthProblem> problems() {
     return left.entrySet().stream()
         .filter(entry -> MISSED.containsKey(entry.getKey()))
         .map(
             entry ->
-                new HealthCheck.Problem(
+                new HealthProblem(
                     entry.getKey().word(),
                     "paused for %s more: %s"
                         .formatted(words(entry.getValue()), MISSED.get(entry.getKey())),

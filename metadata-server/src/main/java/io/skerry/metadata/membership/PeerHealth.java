@@ -20,7 +20,7 @@ final class PeerHealth {
     this.ledger = ledger;
   }
 
-  void addProblems(RootRows rows, List<HealthCheck.Problem> problems) {
+  void addProblems(RootRows rows, List<HealthProblem> problems) {
     List<NodeLedger.Voter> servers = ledger.voters();
     List<NodeLedger.Voter> voters =
         servers.stream().filter(server -> !server.peer().learns()).toList();
@@ -33,7 +33,7 @@ final class PeerHealth {
         problems.add(down(voter, goingOn(rows, voter.peer(), up, voters.size())));
       } else if (voter.report().isEmpty()) {
         problems.add(
-            new HealthCheck.Problem(
+            new HealthProblem(
                 subject(voter), "stopped, or not heard of by this leader yet", "", todo(voter)));
       } else {
         addJoining(rows, voter, problems);
@@ -43,14 +43,14 @@ final class PeerHealth {
     addNumber(rows.peersEver(), problems);
   }
 
-  private void addLines(List<NodeLedger.Voter> servers, List<HealthCheck.Problem> problems) {
+  private void addLines(List<NodeLedger.Voter> servers, List<HealthProblem> problems) {
     LineSurvey lines = ledger.lines();
     for (NodeLedger.Voter from : servers) {
       List<String> beyond = lines.beyond(from.address());
       for (NodeLedger.Voter to : servers) {
         if (beyond.contains(to.address())) {
           problems.add(
-              new HealthCheck.Problem(
+              new HealthProblem(
                   subject(from),
                   "its line to %s is broken, in one direction or both".formatted(to.name()),
                   "groups are led by a server that reaches both, if there is one",
@@ -61,8 +61,8 @@ final class PeerHealth {
     }
   }
 
-  private static HealthCheck.Problem down(NodeLedger.Voter voter, String doing) {
-    return new HealthCheck.Problem(
+  private static HealthProblem down(NodeLedger.Voter voter, String doing) {
+    return new HealthProblem(
         subject(voter),
         "down, last heard of %d s ago".formatted(voter.silence().toSeconds()),
         doing,
@@ -84,21 +84,20 @@ final class PeerHealth {
         : "its vote is missing in " + where;
   }
 
-  private HealthCheck.Problem leaving(NodeLedger.Voter voter) {
+  private HealthProblem leaving(NodeLedger.Voter voter) {
     String where = names(groups(group -> group.has(voter.address())));
-    return new HealthCheck.Problem(
+    return new HealthProblem(
         subject(voter),
         where.isEmpty() ? "leaving: is in no group any more" : "leaving: still in " + where,
         "the leader of each group takes it out, as soon as a majority of the others answers",
         "");
   }
 
-  private void addJoining(
-      RootRows rows, NodeLedger.Voter voter, List<HealthCheck.Problem> problems) {
+  private void addJoining(RootRows rows, NodeLedger.Voter voter, List<HealthProblem> problems) {
     String missing = names(groups(group -> !rows.seated(voter.peer(), group)));
     if (!missing.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject(voter),
               "joining: does not vote or follow as it shall yet in " + missing,
               "it gets what there is; then the leader of each group adds it, group 0's first",
@@ -119,7 +118,7 @@ final class PeerHealth {
   }
 
   /// A cluster that never had three was meant so.
-  static void addNumber(List<Peer> peersEver, List<HealthCheck.Problem> problems) {
+  static void addNumber(List<Peer> peersEver, List<HealthProblem> problems) {
     long wanted = peersEver.stream().filter(Peer::votes).count();
     long ever = peersEver.stream().filter(peer -> !peer.address().isEmpty()).count();
     if (ever < FEW || (wanted >= FEW && wanted % 2 == 1)) {
@@ -136,7 +135,7 @@ final class PeerHealth {
             : "add one (skerry token create metadata NAME, then skerry join)";
     String fewer = ", or remove one or take its vote (skerry node remove, skerry node learner)";
     problems.add(
-        new HealthCheck.Problem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
+        new HealthProblem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
   }
 
   private static String subject(NodeLedger.Voter voter) {

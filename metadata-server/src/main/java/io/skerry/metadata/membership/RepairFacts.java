@@ -1,7 +1,6 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.CodedChunks;
-import io.skerry.metadata.command.SweepStep;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Debt;
@@ -159,7 +158,7 @@ public final class RepairFacts {
   }
 
   private boolean differs(int pg, int node) {
-    return groups.stream().anyMatch(state -> SweepStep.differs(state, pg, node));
+    return groups.stream().anyMatch(state -> CodedChunks.mayLackChunks(state, pg, node));
   }
 
   /// Copies that others who should have all of these groups still have to fetch.
@@ -210,7 +209,8 @@ public final class RepairFacts {
     for (PlacementGroup group : of) {
       List<Integer> others =
           group.full().stream()
-              .filter(member -> member != node && !SweepStep.differs(state, group.id(), member))
+              .filter(
+                  member -> member != node && !CodedChunks.mayLackChunks(state, group.id(), member))
               .toList();
       if (others.isEmpty()) {
         unvouched.add(group.id());

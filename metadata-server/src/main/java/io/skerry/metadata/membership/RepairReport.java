@@ -58,7 +58,7 @@ final class RepairReport {
   }
 
   /// What is still to be moved off a node that is drained; empty when nothing is.
-  Optional<HealthCheck.Problem> drainProblem(Node node) {
+  Optional<HealthProblem> drainProblem(Node node) {
     if (node.duty() != Node.Duty.DRAINING || !needs(node)) {
       return Optional.empty();
     }
@@ -66,13 +66,13 @@ final class RepairReport {
     String what =
         "draining, a member of %d placement groups, %d copies still to be made elsewhere"
             .formatted(groupsOf(node).size(), replacements(left));
-    HealthCheck.Problem problem = drain(node, what, left, this::sound);
+    HealthProblem problem = drain(node, what, left, this::sound);
     return Optional.of(
         awaited(left)
             .filter(writers -> problem.todo().isEmpty())
             .map(
                 writers ->
-                    new HealthCheck.Problem(
+                    new HealthProblem(
                         problem.subject(),
                         what,
                         problem.doing() + "; " + writers,
@@ -114,17 +114,17 @@ final class RepairReport {
   }
 
   /// @param left the groups that the node has not been replaced in
-  static HealthCheck.Problem drain(
+  static HealthProblem drain(
       Node node, String what, List<PlacementGroup> left, IntPredicate sound) {
     String subject = "storage node " + node.name();
     if (left.isEmpty() || left.stream().anyMatch(group -> !group.in(State.FILLING).isEmpty())) {
-      return new HealthCheck.Problem(subject, what, "its copies are made on other nodes", "");
+      return new HealthProblem(subject, what, "its copies are made on other nodes", "");
     }
     if (left.stream().anyMatch(group -> whole(group, sound))) {
-      return new HealthCheck.Problem(
+      return new HealthProblem(
           subject, what, "it waits until those who took over are up, and writers are through", "");
     }
-    return new HealthCheck.Problem(
+    return new HealthProblem(
         subject,
         what,
         "it waits for nodes that can take its copies",
@@ -177,13 +177,13 @@ final class RepairReport {
   }
 
   /// Groups in which one more loss would hurt, and groups that are being filled.
-  List<HealthCheck.Problem> groupProblems() {
-    List<HealthCheck.Problem> problems = new ArrayList<>();
+  List<HealthProblem> groupProblems() {
+    List<HealthProblem> problems = new ArrayList<>();
     List<PlacementGroup> risky =
         rows.placementGroups().stream().filter(group -> group.atRisk(this::up)).toList();
     if (!risky.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "placement groups",
               "at risk, at most one full member is up: " + named(risky),
               "they are filled first from what is up",
@@ -197,7 +197,7 @@ final class RepairReport {
             .toList();
     if (!filling.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               "placement groups",
               "%d of %d get new members, %d copies still to be made: %s"
                   .formatted(
@@ -226,7 +226,7 @@ final class RepairReport {
   }
 
   /// Groups whose member was removed while no node could take its place.
-  private Optional<HealthCheck.Problem> lacking() {
+  private Optional<HealthProblem> lacking() {
     List<PlacementGroup> lacking =
         rows.placementGroups().stream()
             .filter(group -> group.sites().anywhere() && group.holders().size() < group.copies())
@@ -235,7 +235,7 @@ final class RepairReport {
       return Optional.empty();
     }
     return Optional.of(
-        new HealthCheck.Problem(
+        new HealthProblem(
             "placement groups",
             "%d lack a member, so their contents lack a copy or a fragment: %s"
                 .formatted(lacking.size(), named(lacking)),
@@ -244,13 +244,13 @@ final class RepairReport {
   }
 
   /// Groups whose sites have changed, until each site has its copies and no other has any.
-  private Optional<HealthCheck.Problem> misplaced() {
+  private Optional<HealthProblem> misplaced() {
     List<PlacementGroup> moving = rows.placementGroups().stream().filter(this::misplaced).toList();
     if (moving.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
-        new HealthCheck.Problem(
+        new HealthProblem(
             "placement groups",
             "%d are not yet at the sites that they are bound to, %d copies still to be made: %s"
                 .formatted(moving.size(), replacements(moving), named(moving)),

@@ -26,7 +26,7 @@ final class ServerHealth {
     return !known.isEmpty() && known.stream().allMatch(report -> report.space().full());
   }
 
-  void addProblems(List<Node> nodes, List<HealthCheck.Problem> problems) {
+  void addProblems(List<Node> nodes, List<HealthProblem> problems) {
     List<NodeLedger.Voter> voters = ledger.voters();
     problems.addAll(ledger.twins().problems());
     long right = LeaderFitness.rightMillis(voters);
@@ -58,10 +58,10 @@ final class ServerHealth {
   }
 
   private static void addDisk(
-      String subject, String name, Node.Space space, List<HealthCheck.Problem> problems) {
+      String subject, String name, Node.Space space, List<HealthProblem> problems) {
     if (space.full()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "the disk of %s is full: nothing of its %d MiB is free beyond its reserve"
                   .formatted(name, space.capacityBytes() >> 20),
@@ -71,10 +71,10 @@ final class ServerHealth {
     }
   }
 
-  private static void addDamage(String subject, String damage, List<HealthCheck.Problem> problems) {
+  private static void addDamage(String subject, String damage, List<HealthProblem> problems) {
     if (!damage.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "its disk has lost something: " + damage,
               "it does not lead while another one can",
@@ -84,11 +84,10 @@ final class ServerHealth {
     }
   }
 
-  private static void addLostDisks(
-      String subject, String lost, List<HealthCheck.Problem> problems) {
+  private static void addLostDisks(String subject, String lost, List<HealthProblem> problems) {
     if (!lost.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "not all of its disks are in use: " + lost,
               "it serves from the others, and fetches what it lacks as far as they have room",
@@ -98,10 +97,10 @@ final class ServerHealth {
   }
 
   private static void addListDamage(
-      String subject, String name, String damage, List<HealthCheck.Problem> problems) {
+      String subject, String name, String damage, List<HealthProblem> problems) {
     if (!damage.isEmpty()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "its list of chunks is damaged: " + damage,
               "it serves what it can read, but what it holds is no longer compared or scrubbed",
@@ -112,11 +111,11 @@ final class ServerHealth {
   }
 
   private static void addCertificate(
-      String subject, NodeLedger.Report report, List<HealthCheck.Problem> problems) {
+      String subject, NodeLedger.Report report, List<HealthProblem> problems) {
     Optional<Duration> left = report.certificateLeft().filter(life -> life.compareTo(SOON) < 0);
     if (left.isPresent()) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "its certificate ends in %d days and was not renewed".formatted(left.get().toDays()),
               "it asks for the next one every ten minutes",
@@ -126,10 +125,10 @@ final class ServerHealth {
   }
 
   private static void addClock(
-      String subject, long differenceMillis, String doing, List<HealthCheck.Problem> problems) {
+      String subject, long differenceMillis, String doing, List<HealthProblem> problems) {
     if (ClockSurvey.beyond(ClockSurvey.NOTABLE, differenceMillis)) {
       problems.add(
-          new HealthCheck.Problem(
+          new HealthProblem(
               subject,
               "its clock is %s of most metadata servers'"
                   .formatted(ClockSurvey.words(differenceMillis)),

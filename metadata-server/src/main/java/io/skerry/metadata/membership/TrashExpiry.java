@@ -140,7 +140,7 @@ final class TrashExpiry {
     long bytes = counted(view, Counter.Kind.BYTES_LIVE, namespace);
     long inodes = counted(view, Counter.Kind.INODES_LIVE, namespace);
     boolean shrinks = bytes < last.bytes() || inodes < last.inodes();
-    boolean none = shrinks || ExpireTrash.empty(view, namespace);
+    boolean none = shrinks || TrashRoom.isTrashEmpty(view, namespace);
     int things = none ? last.things() : Math.min(2 * last.things(), THINGS_MAX);
     held.put(namespace, new Held(bytes, inodes, things));
     return none ? 0 : things;

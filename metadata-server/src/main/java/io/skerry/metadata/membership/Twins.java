@@ -45,16 +45,16 @@ public final class Twins {
     }
   }
 
-  synchronized List<HealthCheck.Problem> problems() {
+  synchronized List<HealthProblem> problems() {
     return servers.entrySet().stream()
         .filter(it -> it.getValue().turns >= TURNS && lately(it.getValue()))
         .map(it -> problem(it.getKey(), it.getValue()))
         .toList();
   }
 
-  private static HealthCheck.Problem problem(String server, Seen seen) {
+  private static HealthProblem problem(String server, Seen seen) {
     List<String> origins = seen.processes.reversed().values().stream().limit(2).sorted().toList();
-    return new HealthCheck.Problem(
+    return new HealthProblem(
         server,
         "it runs twice, and calls from " + String.join(" and ", origins),
         "what one of them says may be believed of the other",

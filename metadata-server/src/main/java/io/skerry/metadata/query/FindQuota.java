@@ -2,7 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.RecountStep;
+import io.skerry.metadata.command.RecountWalk;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.RejectedException;
@@ -28,7 +28,7 @@ public record FindQuota(Caller caller, FileTarget target) {
             .get(Inode.key(inode.namespace(), directory))
             .map(found -> found.extras().name())
             .orElse("");
-    boolean counting = RecountStep.counting(state, inode.namespace()) == directory.value();
+    boolean counting = RecountWalk.scannedDirectory(state, inode.namespace()) == directory.value();
     return state
         .get(DirectoryQuota.key(inode.namespace(), directory))
         .map(row -> new Found(row, name, counting));

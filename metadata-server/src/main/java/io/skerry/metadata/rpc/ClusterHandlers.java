@@ -147,7 +147,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         "ListServers",
         () ->
             ListServersReply.newBuilder()
-                .setServers(ClusterReplies.servers(sight.voters().peers()))
+                .setServers(Voters.serverList(sight.voters().peers()))
                 .build());
   }
 

@@ -2,8 +2,8 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.GrantRole;
 import io.skerry.metadata.membership.HealthCheck;
+import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.NodeLedger;
-import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.membership.RootRows;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Namespace;
@@ -25,7 +25,6 @@ import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.PlacementGroupInfo;
 import io.skerry.proto.rpc.Problem;
 import io.skerry.proto.rpc.RoleGrant;
-import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.NamespaceRole;
@@ -124,15 +123,6 @@ final class ClusterReplies {
     return away ? "maintenance" : node.duty().name().toLowerCase(Locale.ROOT);
   }
 
-  static ServerList servers(Peers peers) {
-    Peers.Known known = peers.known();
-    ServerList.Builder list = ServerList.newBuilder().setVersion(known.version());
-    known
-        .servers()
-        .forEach(peer -> list.addAddresses(peer.address()).addSites(peer.place().site()));
-    return list.build();
-  }
-
   static HealthReply health(HealthCheck.Report report) {
     HealthReply.Builder reply =
         HealthReply.newBuilder()
@@ -141,7 +131,7 @@ final class ClusterReplies {
             .setDivergent(report.divergent())
             .addAllActivities(report.activities())
             .addAllWarnings(report.warnings());
-    for (HealthCheck.Problem problem : report.problems()) {
+    for (HealthProblem problem : report.problems()) {
       reply.addProblems(
           Problem.newBuilder()
               .setSubject(problem.subject())

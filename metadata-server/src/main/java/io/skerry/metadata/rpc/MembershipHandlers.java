@@ -263,7 +263,7 @@ public final class MembershipHandlers
             .setLeaseMillis((int) leader.nodeLease().toMillis())
             .setFormatLevel(access.rows().formatLevel())
             .setCapabilityMillis(grants.validityMillis())
-            .setServers(ClusterReplies.servers(leader.peers()));
+            .setServers(Voters.serverList(leader.peers()));
     if (role != Role.METADATA) {
       access.groups().data().forEach(replica -> reply.addGroups(replica.group()));
     }

@@ -72,7 +72,7 @@ final class PeerCalls {
     }
     return reply
         .addAllUnfitServers(LeaderFitness.unfit(leader.ledger()))
-        .setServers(ClusterReplies.servers(leader.peers()))
+        .setServers(Voters.serverList(leader.peers()))
         .build();
   }
 

@@ -62,7 +62,7 @@ public final class PeerGate implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       if (status.getCode() == Status.Code.UNAVAILABLE) {
-        ErrorTrailer.name(trailers, ClusterReplies.servers(peers));
+        ErrorTrailer.name(trailers, Voters.serverList(peers));
       }
       super.close(status, trailers);
     }

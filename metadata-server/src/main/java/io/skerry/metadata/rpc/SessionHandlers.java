@@ -96,7 +96,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
               .setSession(applied.id())
               .setGroup(replica.group())
               .setLeaseMillis(mutations.leases(replica).leaseMillis())
-              .setServers(ClusterReplies.servers(peers))
+              .setServers(Voters.serverList(peers))
               .build();
         });
   }

@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Peer;
+import io.skerry.proto.rpc.ServerList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,5 +40,14 @@ public record Voters(
 
   private Optional<Peer> find(String address) {
     return servers().stream().filter(server -> server.address().equals(address)).findFirst();
+  }
+
+  static ServerList serverList(Peers peers) {
+    Peers.Known known = peers.known();
+    ServerList.Builder list = ServerList.newBuilder().setVersion(known.version());
+    known
+        .servers()
+        .forEach(peer -> list.addAddresses(peer.address()).addSites(peer.place().site()));
+    return list.build();
   }
 }

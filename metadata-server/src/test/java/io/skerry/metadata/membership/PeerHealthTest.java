@@ -20,9 +20,9 @@ class PeerHealthTest {
       String name = "m" + peers.size();
       peers.add(new Peer(name, new Node.Place("a", "r"), name + ":1", name + ":2", state));
     }
-    List<HealthCheck.Problem> problems = new ArrayList<>();
+    List<HealthProblem> problems = new ArrayList<>();
     PeerHealth.addNumber(peers, problems);
-    return problems.stream().map(HealthCheck.Problem::todo).collect(Collectors.joining());
+    return problems.stream().map(HealthProblem::todo).collect(Collectors.joining());
   }
 
   @Test

@@ -181,7 +181,7 @@ class RepairReportTest {
     Duration hour = Duration.ofHours(1);
     PauseReport report = new PauseReport(Map.of(Job.COMPARE, hour, Job.SCRUB, hour));
     assertEquals(
-        List.of("compare"), report.problems().stream().map(HealthCheck.Problem::subject).toList());
+        List.of("compare"), report.problems().stream().map(HealthProblem::subject).toList());
     assertEquals(1, report.activities().size());
   }
 
@@ -191,11 +191,11 @@ class RepairReportTest {
     state.put(down.withState(false, down.address(), down.space()));
     state.put(Divergence.uncompared(1, 1, 0));
     state.put(Divergence.uncompared(1, 2, 0));
-    List<HealthCheck.Problem> problems = new ArrayList<>();
+    List<HealthProblem> problems = new ArrayList<>();
     assertEquals(
         0, new DivergenceReport(List.of(state), new RootRows(1, state)).addProblems(problems));
     assertEquals(
-        List.of("storage node s1"), problems.stream().map(HealthCheck.Problem::subject).toList());
+        List.of("storage node s1"), problems.stream().map(HealthProblem::subject).toList());
     assertTrue(problems.getFirst().what().contains("not compared"));
   }
 }

@@ -15,7 +15,7 @@ final class TwinsTest {
       seconds++;
       twins.heard("storage/s1", process, "/10.0.0." + process);
     }
-    return twins.problems().stream().map(HealthCheck.Problem::what).toList();
+    return twins.problems().stream().map(HealthProblem::what).toList();
   }
 
   @Test

@@ -1,0 +1,7 @@
+package io.skerry.metadata.membership;
+
+/// One problem in a health report.
+///
+/// @param doing what the cluster does about it automatically
+/// @param todo what the operator should do; empty if nothing
+public record HealthProblem(String subject, String what, String doing, String todo) {}
