@@ -35,9 +35,9 @@ class ArchitectureTest {
   private static final String[] CORE = {
     "io.skerry.metadata.model",
     "io.skerry.metadata.state",
-    "io.skerry.metadata.command",
-    "io.skerry.metadata.query",
-    "io.skerry.metadata.check",
+    "io.skerry.metadata.command..",
+    "io.skerry.metadata.query", "io.skerry.metadata.rules..",
+    "io.skerry.metadata.fsck",
     "io.skerry.metadata.placement"
   };
 
@@ -130,8 +130,8 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                "io.skerry.metadata.command",
-                "io.skerry.metadata.query",
+                "io.skerry.metadata.command..",
+                "io.skerry.metadata.query", "io.skerry.metadata.rules..",
                 "io.skerry.metadata.placement"));
   }
 
@@ -146,7 +146,7 @@ class ArchitectureTest {
             .should()
             .beRecords()
             .andShould()
-            .resideInAPackage("io.skerry.metadata.command"));
+            .resideInAPackage("io.skerry.metadata.command.."));
   }
 
   @Test
@@ -199,7 +199,7 @@ class ArchitectureTest {
 
   @Test
   void packagesHaveNoCycles() {
-    check(slices().matching("io.skerry.metadata.(*)..").should().beFreeOfCycles());
+    check(slices().matching("io.skerry.(**)").should().beFreeOfCycles());
   }
 
   @Test

@@ -62,7 +62,7 @@ final class ArchitectureTest {
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("io.skerry.storage.(*)..").should().beFreeOfCycles().check(CLASSES);
+    slices().matching("io.skerry.(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
   @Test

@@ -1,17 +1,17 @@
 package io.skerry.cli;
 
-import io.skerry.cli.admin.BackupCommand;
 import io.skerry.cli.admin.ExplainCommand;
 import io.skerry.cli.admin.FsckCommand;
-import io.skerry.cli.admin.GroupCommand;
 import io.skerry.cli.admin.HealthCommand;
 import io.skerry.cli.admin.JobCommand;
-import io.skerry.cli.admin.KeyCommand;
-import io.skerry.cli.admin.NamespaceCommand;
-import io.skerry.cli.admin.NodeCommand;
-import io.skerry.cli.admin.TokenCommand;
 import io.skerry.cli.admin.UpgradeCommand;
-import io.skerry.cli.admin.UserCommand;
+import io.skerry.cli.admin.backup.BackupCommand;
+import io.skerry.cli.admin.key.KeyCommand;
+import io.skerry.cli.admin.namespace.NamespaceCommand;
+import io.skerry.cli.admin.node.NodeCommand;
+import io.skerry.cli.admin.token.TokenCommand;
+import io.skerry.cli.admin.user.GroupCommand;
+import io.skerry.cli.admin.user.UserCommand;
 import io.skerry.cli.bench.BenchCommand;
 import io.skerry.cli.dev.DevCommand;
 import io.skerry.cli.dev.WarmCommand;

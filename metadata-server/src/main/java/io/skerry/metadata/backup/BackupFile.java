@@ -1,8 +1,8 @@
 package io.skerry.metadata.backup;
 
-import io.skerry.metadata.authority.KeyStore;
 import io.skerry.metadata.codec.CodecException;
 import io.skerry.metadata.codec.LogEntryCodec;
+import io.skerry.metadata.security.KeyStore;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;

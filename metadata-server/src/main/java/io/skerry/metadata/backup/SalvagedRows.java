@@ -1,6 +1,6 @@
 package io.skerry.metadata.backup;
 
-import io.skerry.metadata.command.RewrapFileKeys;
+import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FormerKey;

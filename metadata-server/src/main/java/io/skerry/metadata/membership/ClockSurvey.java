@@ -5,9 +5,9 @@ import java.util.List;
 
 /// What the clocks of the metadata servers say together. The leader of group 0 measures every clock
 /// by its own; if most of the others agree that it is another time, its own is the wrong one.
-final class ClockSurvey {
+public final class ClockSurvey {
   /// Named by `health` from here on; time synchronisation keeps clocks within milliseconds.
-  static final Duration NOTABLE = Duration.ofSeconds(10);
+  public static final Duration NOTABLE = Duration.ofSeconds(10);
 
   /// A server whose clock is off by more should not lead.
   static final Duration UNFIT = Duration.ofSeconds(30);
@@ -29,12 +29,12 @@ final class ClockSurvey {
   }
 
   /// Whether a clock that differs so from the right time is off by more than a limit.
-  static boolean beyond(Duration limit, long differenceMillis) {
+  public static boolean beyond(Duration limit, long differenceMillis) {
     return Math.abs(differenceMillis) > limit.toMillis();
   }
 
   /// "1 h 4 min ahead", for a person.
-  static String words(long differenceMillis) {
+  public static String words(long differenceMillis) {
     Duration by = Duration.ofMillis(Math.abs(differenceMillis));
     String amount;
     if (by.toHours() >= 48) {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.metadata.group.RootDirectory;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
 import java.util.Comparator;

@@ -74,7 +74,7 @@ public final class LeaderFitness {
         || ClockSurvey.beyond(ClockSurvey.UNFIT, report.skewMillis() - rightMillis);
   }
 
-  static long rightMillis(List<NodeLedger.Voter> voters) {
+  public static long rightMillis(List<NodeLedger.Voter> voters) {
     List<Long> skews =
         voters.stream()
             .flatMap(voter -> voter.report().stream())

@@ -8,13 +8,13 @@ import java.util.Map;
 /// 0130). Servers are named by their addresses.
 ///
 /// @param told by those that have reported lately
-record LineSurvey(Map<String, PeerReach> told) {
-  LineSurvey {
+public record LineSurvey(Map<String, PeerReach> told) {
+  public LineSurvey {
     told = Map.copyOf(told);
   }
 
   /// Who runs, and is missed by this server.
-  List<String> beyond(String server) {
+  public List<String> beyond(String server) {
     PeerReach own = told.get(server);
     return own == null
         ? List.of()

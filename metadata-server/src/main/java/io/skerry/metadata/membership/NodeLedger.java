@@ -1,10 +1,10 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.RunningTime;
 import io.skerry.metadata.raft.transport.PeerReach;
+import io.skerry.metadata.security.KeysHeld;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ public final class NodeLedger {
   }
 
   /// The term that this ledger was begun in.
-  long term() {
+  public long term() {
     return term;
   }
 
@@ -165,7 +165,7 @@ public final class NodeLedger {
     return probes;
   }
 
-  LineSurvey lines() {
+  public LineSurvey lines() {
     return new LineSurvey(
         reaches.entrySet().stream()
             .filter(it -> since(it.getValue().atNanos()).compareTo(REACH_LASTS) < 0)
@@ -184,7 +184,7 @@ public final class NodeLedger {
   }
 
   /// Silence after which a storage node counts as lost.
-  Duration nodeOut() {
+  public Duration nodeOut() {
     return nodeOut;
   }
 
@@ -227,7 +227,7 @@ public final class NodeLedger {
   }
 
   /// What it said with its last heartbeat, if there was one.
-  Optional<Report> report(int node) {
+  public Optional<Report> report(int node) {
     return Optional.ofNullable(heard.get(node)).map(Heard::report);
   }
 

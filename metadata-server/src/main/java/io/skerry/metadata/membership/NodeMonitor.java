@@ -1,9 +1,12 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.command.AddPlacementGroups;
-import io.skerry.metadata.command.AddStripes;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.SetNodeState;
+import io.skerry.metadata.command.cluster.SetNodeState;
+import io.skerry.metadata.command.erasure.AddStripes;
+import io.skerry.metadata.command.replication.AddPlacementGroups;
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -47,7 +50,7 @@ public final class NodeMonitor {
   }
 
   /// Commits that silent nodes are down.
-  void expire() throws InterruptedException, ExecutionException, TimeoutException {
+  public void expire() throws InterruptedException, ExecutionException, TimeoutException {
     if (!leadingSinceBefore()) {
       return;
     }
@@ -65,7 +68,7 @@ public final class NodeMonitor {
   }
 
   /// Adds the replica sets that are missing, once arrivals have settled.
-  void plan() throws InterruptedException, ExecutionException, TimeoutException {
+  public void plan() throws InterruptedException, ExecutionException, TimeoutException {
     if (!leadingSinceBefore() || !ledger.settled(rules.settle())) {
       return;
     }

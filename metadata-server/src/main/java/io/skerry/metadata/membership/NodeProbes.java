@@ -87,7 +87,7 @@ public final class NodeProbes {
     }
   }
 
-  synchronized Optional<HealthProblem> problem(Node node) {
+  public synchronized Optional<HealthProblem> problem(Node node) {
     return Optional.ofNullable(probed.get(node.id()))
         .filter(it -> it.missedBy.size() == MISSES)
         .map(

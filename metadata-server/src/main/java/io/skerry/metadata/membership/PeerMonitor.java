@@ -1,7 +1,10 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.command.ForgetPeer;
-import io.skerry.metadata.command.SeedPeers;
+import io.skerry.metadata.command.cluster.ForgetPeer;
+import io.skerry.metadata.command.cluster.SeedPeers;
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
@@ -28,7 +31,7 @@ public final class PeerMonitor {
     this.peers = peers;
   }
 
-  void step() throws InterruptedException, ExecutionException, TimeoutException {
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
     GroupReplica root = groups.root();
     if (!root.leading() || directory.current().cluster().isEmpty()) {
       return;

@@ -1,5 +1,7 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootRows;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.types.FormatLevel;

@@ -1,10 +1,13 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.authority.KeysHeld;
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.LeaderClock;
+import io.skerry.metadata.group.RootDirectory;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PeerReach;
 import io.skerry.metadata.raft.transport.Probes;
+import io.skerry.metadata.security.KeysHeld;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +141,7 @@ public final class ServerReports implements AutoCloseable {
     this.self = self;
   }
 
-  synchronized void step() throws Exception {
+  public synchronized void step() throws Exception {
     GroupReplica root = groups.root();
     if (ended) {
       return;

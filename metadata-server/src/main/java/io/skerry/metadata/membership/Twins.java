@@ -45,7 +45,7 @@ public final class Twins {
     }
   }
 
-  synchronized List<HealthProblem> problems() {
+  public synchronized List<HealthProblem> problems() {
     return servers.entrySet().stream()
         .filter(it -> it.getValue().turns >= TURNS && lately(it.getValue()))
         .map(it -> problem(it.getKey(), it.getValue()))

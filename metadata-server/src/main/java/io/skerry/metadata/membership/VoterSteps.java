@@ -1,5 +1,8 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootRows;
 import io.skerry.metadata.membership.VoterPlan.Step;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Peer;
@@ -89,11 +92,11 @@ public final class VoterSteps {
   }
 
   /// Calls back when a change of the voters has ended, so that the next step need not wait.
-  void onEnd(Runnable action) {
+  public void onEnd(Runnable action) {
     onEnd = action;
   }
 
-  void step() throws InterruptedException, ExecutionException, TimeoutException {
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
     if (replica.succession().handingOver() || (running.isPresent() && !settle(running.get()))) {
       return;
     }

@@ -1,7 +1,5 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Directory;
@@ -10,6 +8,8 @@ import io.skerry.metadata.model.FeedBatch.Place;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.query.FollowFeed.Way;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

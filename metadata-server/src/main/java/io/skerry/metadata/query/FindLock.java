@@ -1,14 +1,14 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileLocks;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.Kinds;
-import io.skerry.metadata.command.LockWish;
-import io.skerry.metadata.command.PathWalk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.rules.lock.FileLocks;
+import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import java.util.Comparator;

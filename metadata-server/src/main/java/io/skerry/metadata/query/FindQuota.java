@@ -1,10 +1,10 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.RecountWalk;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.quota.RecountWalk;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Event;
 import io.skerry.metadata.model.FeedBatch.Kind;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

@@ -1,7 +1,5 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.Namespace;
@@ -9,6 +7,8 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;

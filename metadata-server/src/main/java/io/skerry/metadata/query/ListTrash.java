@@ -1,10 +1,10 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.TrashRights;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.rules.inode.TrashRights;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;

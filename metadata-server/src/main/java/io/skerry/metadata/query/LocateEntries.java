@@ -1,11 +1,11 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.CodedChunks;
-import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;

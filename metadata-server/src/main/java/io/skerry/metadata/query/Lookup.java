@@ -1,11 +1,11 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.PathWalk;
-import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;

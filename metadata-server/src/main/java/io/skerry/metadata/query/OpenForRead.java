@@ -1,12 +1,5 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.CodedChunks;
-import io.skerry.metadata.command.ExtentSearch;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.Kinds;
-import io.skerry.metadata.command.PathWalk;
-import io.skerry.metadata.command.Permissions;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
@@ -16,6 +9,13 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.extent.ExtentSearch;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;

@@ -2,7 +2,8 @@ package io.skerry.metadata.raft;
 
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
-import io.skerry.metadata.raft.delegation.Flight;
+import io.skerry.metadata.coordination.LockWaits;
+import io.skerry.metadata.coordination.delegation.Flight;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;

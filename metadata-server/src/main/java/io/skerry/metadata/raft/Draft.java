@@ -1,9 +1,10 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.command.Batch;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.coordination.LockWaits;
+import io.skerry.metadata.coordination.delegation.Flight;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.raft.delegation.Flight;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.store.StoreView;
 import io.skerry.proto.types.ErrorCode;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

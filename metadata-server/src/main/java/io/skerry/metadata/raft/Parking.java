@@ -1,7 +1,7 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.raft.delegation.DelegationTable;
-import io.skerry.metadata.raft.delegation.Wait;
+import io.skerry.metadata.coordination.delegation.DelegationTable;
+import io.skerry.metadata.coordination.delegation.Wait;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.skerry.metadata.raft;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
-import io.skerry.metadata.raft.delegation.DelegationTable;
+import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.raft.lease.LeaseBook;
 import io.skerry.metadata.raft.lease.Turns;
 import java.time.Duration;

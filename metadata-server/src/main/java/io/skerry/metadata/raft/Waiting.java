@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -3,9 +3,9 @@ package io.skerry.metadata.rpc;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.skerry.metadata.authority.KeyGoneException;
-import io.skerry.metadata.authority.KeyServiceException;
 import io.skerry.metadata.raft.RefusedException;
+import io.skerry.metadata.security.KeyGoneException;
+import io.skerry.metadata.security.KeyServiceException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.function.Consumer;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the body of a call and sends what came of it; the one place where failures become error
 /// codes.
-final class Answers {
+public final class Answers {
   private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
   private Answers() {}
@@ -23,12 +23,12 @@ final class Answers {
   /// Sends the reply, or the error that the body threw. What is no refusal is a defect: it is
   /// logged, and the caller learns no more than that. A body that has to wait begins again on a
   /// thread of its own.
-  static <R> void send(StreamObserver<R> observer, String method, Supplier<R> body) {
+  public static <R> void send(StreamObserver<R> observer, String method, Supplier<R> body) {
     begin(observer, method, call -> call.send(body));
   }
 
   /// Begins a call whose body answers it, perhaps later; what the body throws is its answer.
-  static <R> void begin(StreamObserver<R> observer, String method, Consumer<Open<R>> body) {
+  public static <R> void begin(StreamObserver<R> observer, String method, Consumer<Open<R>> body) {
     Open<R> call = new Open<>(observer, method);
     try {
       body.accept(call);
@@ -41,9 +41,9 @@ final class Answers {
   }
 
   /// A call that waits for its answer.
-  record Open<R>(StreamObserver<R> observer, String method) {
+  public record Open<R>(StreamObserver<R> observer, String method) {
     /// @throws MayWait.Elsewhere if the reply cannot be made on this thread
-    void send(Supplier<R> body) {
+    public void send(Supplier<R> body) {
       R reply;
       try {
         reply = body.get();
@@ -71,7 +71,7 @@ final class Answers {
   }
 
   /// The error as the caller gets it.
-  static StatusRuntimeException translate(RuntimeException thrown, String method) {
+  public static StatusRuntimeException translate(RuntimeException thrown, String method) {
     if (thrown instanceof Failure failure) {
       return failure.sent();
     }

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.skerry.metadata.rpc.admission.MessageMemory;
 import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallAnswer;

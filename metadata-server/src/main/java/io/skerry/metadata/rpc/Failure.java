@@ -29,7 +29,7 @@ public final class Failure extends RuntimeException {
   }
 
   /// One that says nothing about earlier attempts of the same request.
-  static Failure unexamined(ErrorCode code, String message) {
+  public static Failure unexamined(ErrorCode code, String message) {
     return new Failure(code, message, "", /* unexamined= */ true);
   }
 

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// woken by it takes longer than they do (ADR 0111). That thread serves other connections, Raft's
 /// among them, so it reads few rows, and only from memory; a call that needs more begins again
 /// elsewhere. Used by that thread alone.
-final class Glance {
+public final class Glance {
   /// Of a message.
   static final int CALLS_MAX = 16;
 
@@ -55,7 +55,7 @@ final class Glance {
     }
   }
 
-  Glance(LongSupplier nanoClock) {
+  public Glance(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
@@ -80,7 +80,7 @@ final class Glance {
   }
 
   /// Begins the calls of such a message.
-  void run(Runnable calls) {
+  public void run(Runnable calls) {
     rowsLeft = ROWS_MAX;
     long began = nanoClock.getAsLong();
     ScopedValue.where(CURRENT, this).run(calls);
@@ -90,14 +90,14 @@ final class Glance {
   /// Before work that takes more than a glance.
   ///
   /// @throws MayWait.Elsewhere on a connection's thread; nothing may have been done so far
-  static void notHere() {
+  public static void notHere() {
     if (CURRENT.isBound()) {
       throw new MayWait.Elsewhere();
     }
   }
 
   /// The same for the end of a call, which cannot begin again: it goes on elsewhere.
-  static void aside(Runnable end) {
+  public static void aside(Runnable end) {
     if (CURRENT.isBound()) {
       CURRENT.get().resting = REST;
       Thread.ofVirtual().name("aside").start(end);

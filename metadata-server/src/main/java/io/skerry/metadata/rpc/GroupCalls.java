@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.raft.Answer;
 import io.skerry.metadata.raft.Committed;
 import io.skerry.metadata.raft.GroupReplica;
@@ -64,13 +64,13 @@ public final class GroupCalls {
 
   /// A reply made from what a command has changed.
   @FunctionalInterface
-  interface Reply<R> {
+  public interface Reply<R> {
     R make(Applied applied, View view);
   }
 
   /// Submits a command and answers the call once it is applied, without a thread that waits. All
   /// commands of a batch are answered from one view.
-  <R> void submit(
+  public <R> void submit(
       GroupReplica replica, Submission submission, Answers.Open<R> call, Reply<R> reply) {
     replica.submit(
         submission,
@@ -109,7 +109,7 @@ public final class GroupCalls {
   /// new enough.
   ///
   /// @param staleness how old they may be
-  <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
+  public <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
     if (!MayWait.allowed()) {
       Optional<View> now =
           staleness.isPresent() ? replica.recentView(staleness.get()) : replica.leasedView();
@@ -120,13 +120,13 @@ public final class GroupCalls {
 
   /// Reads as of now what takes milliseconds, as walking through a tree does. Only on a thread that
   /// may wait.
-  <R> R walk(GroupReplica replica, Query<R> query) {
+  public <R> R walk(GroupReplica replica, Query<R> query) {
     MayWait.here();
     return await(later(replica, query, walkers), replica);
   }
 
   /// How far the group is, as a majority confirms. Only on a thread that may wait.
-  long confirmedIndex(GroupReplica replica) {
+  public long confirmedIndex(GroupReplica replica) {
     MayWait.here();
     return await(replica.confirmedView().thenApply(view -> answer(view, View::index)), replica);
   }
@@ -147,7 +147,7 @@ public final class GroupCalls {
   }
 
   /// Does something else that reads the database for long, on a thread for that.
-  <R> R work(GroupReplica replica, Supplier<R> body) {
+  public <R> R work(GroupReplica replica, Supplier<R> body) {
     return await(CompletableFuture.supplyAsync(body, walkers), replica);
   }
 
@@ -160,7 +160,7 @@ public final class GroupCalls {
   }
 
   /// Milliseconds that the current call may still wait.
-  static long patienceMillis() {
+  public static long patienceMillis() {
     @Nullable Deadline own = LineCall.DEADLINE.get();
     @Nullable Deadline deadline = own == null ? Context.current().getDeadline() : own;
     return deadline == null
@@ -182,7 +182,7 @@ public final class GroupCalls {
   }
 
   /// The failure inside what a future answers with.
-  static RuntimeException failure(Throwable thrown) {
+  public static RuntimeException failure(Throwable thrown) {
     @Nullable Throwable cause = thrown.getCause();
     if (cause != null
         && (thrown instanceof ExecutionException || thrown instanceof CompletionException)) {

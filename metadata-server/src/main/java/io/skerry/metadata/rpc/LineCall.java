@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /// One call of a stream of calls, as handlers and gates know calls. It is made by whoever made the
 /// stream.
-final class LineCall<Q, R> extends ServerCall<Q, R> {
+public final class LineCall<Q, R> extends ServerCall<Q, R> {
   /// Until when the caller waits. Not a deadline of the context, which would cost a timer.
   static final Context.Key<Deadline> DEADLINE = Context.key("skerry-call-deadline");
 
@@ -47,7 +47,7 @@ final class LineCall<Q, R> extends ServerCall<Q, R> {
   }
 
   /// Whether this thread is beginning such a call. Gates see it wrapped by those before them.
-  static boolean begins() {
+  public static boolean begins() {
     return DEADLINE.get() != null;
   }
 

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rpc;
 
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.LockWish;
-import io.skerry.metadata.command.Mode;
-import io.skerry.metadata.command.RequestKey;
+import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ChunkId;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// From the wire to the core's values, checked: what comes out is right by type.
-final class Translation {
+public final class Translation {
   /// Bytes of a path from the start inode, separators included.
   static final int PATH_BYTES_MAX = 4_096;
 
@@ -34,11 +34,11 @@ final class Translation {
   private static final int MODE_MAX = 07777;
 
   /// A third of what a removed right may live on.
-  static final int STALENESS_MILLIS_MAX = 20_000;
+  public static final int STALENESS_MILLIS_MAX = 20_000;
 
   private Translation() {}
 
-  static FileTarget target(FileRef file, Namespace namespace) {
+  public static FileTarget target(FileRef file, Namespace namespace) {
     InodeId base = file.getBase() == 0 ? InodeId.ROOT : inode(file.getBase());
     List<Name> names = new ArrayList<>(file.getNamesCount());
     long bytes = 0;
@@ -65,14 +65,14 @@ final class Translation {
     return id == 0 ? Optional.empty() : Optional.of(inode(id));
   }
 
-  static InodeId inode(long id) {
+  public static InodeId inode(long id) {
     if (id <= 0) {
       throw invalid("no inode " + Long.toUnsignedString(id));
     }
     return new InodeId(id);
   }
 
-  static Name name(String text) {
+  public static Name name(String text) {
     try {
       return new Name(text);
     } catch (IllegalArgumentException e) {
@@ -80,27 +80,27 @@ final class Translation {
     }
   }
 
-  static String shown(String text) {
+  public static String shown(String text) {
     String printable = text.replaceAll("\\p{Cntrl}", "?");
     return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
   }
 
   /// How old an answer may be, if the caller says so.
-  static Optional<Duration> staleness(boolean allowed, int millis) {
+  public static Optional<Duration> staleness(boolean allowed, int millis) {
     if (allowed && (millis < 0 || millis > STALENESS_MILLIS_MAX)) {
       throw invalid("an answer may be " + STALENESS_MILLIS_MAX + " ms old at most");
     }
     return allowed ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
   }
 
-  static RequestKey request(RequestId id) {
+  public static RequestKey request(RequestId id) {
     if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAnsweredBelow() < 0) {
       throw invalid("a mutation needs a session and a request number");
     }
     return new RequestKey(id.getSession(), id.getNumber(), id.getAnsweredBelow(), id.getHolding());
   }
 
-  static LockWish lock(io.skerry.proto.rpc.LockWish lock, long session) {
+  public static LockWish lock(io.skerry.proto.rpc.LockWish lock, long session) {
     Lock.Kind kind =
         switch (lock.getKind()) {
           case LOCK_RANGE -> Lock.Kind.RANGE;
@@ -116,7 +116,7 @@ final class Translation {
     return new LockWish(owner, range, lock.getExclusive(), lock.getProcess());
   }
 
-  static io.skerry.proto.rpc.LockWish lock(Lock lock) {
+  public static io.skerry.proto.rpc.LockWish lock(Lock lock) {
     return io.skerry.proto.rpc.LockWish.newBuilder()
         .setKindValue(lock.owner().kind().number())
         .setOwner(lock.owner().number())
@@ -127,19 +127,19 @@ final class Translation {
         .build();
   }
 
-  static int mode(int mode) {
+  public static int mode(int mode) {
     if (mode < 0 || mode > MODE_MAX) {
       throw invalid("mode " + Integer.toOctalString(mode) + " has more than permission bits");
     }
     return mode;
   }
 
-  static Mode mode(int bits, int umask) {
+  public static Mode mode(int bits, int umask) {
     return new Mode(mode(bits), mode(umask));
   }
 
   /// The kind of a special file.
-  static FileType special(io.skerry.proto.rpc.FileType type) {
+  public static FileType special(io.skerry.proto.rpc.FileType type) {
     return switch (type) {
       case FIFO -> FileType.FIFO;
       case SOCKET -> FileType.SOCKET;
@@ -149,14 +149,14 @@ final class Translation {
     };
   }
 
-  static int chunks(int count) {
+  public static int chunks(int count) {
     if (count < 0 || count > CHUNKS_MAX) {
       throw invalid("a call allocates at most " + CHUNKS_MAX + " chunks");
     }
     return count;
   }
 
-  static String linkTarget(String target) {
+  public static String linkTarget(String target) {
     int length = target.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || target.indexOf('\0') >= 0) {
       throw invalid("target of a symbolic link is empty or has a NUL");
@@ -168,22 +168,22 @@ final class Translation {
     return target;
   }
 
-  static long size(long size) {
+  public static long size(long size) {
     if (size < 0) {
       throw new Failure(ErrorCode.FILE_TOO_LARGE, "size " + Long.toUnsignedString(size));
     }
     return size;
   }
 
-  static ChunkId chunk(io.skerry.proto.rpc.ChunkId id) {
+  public static ChunkId chunk(io.skerry.proto.rpc.ChunkId id) {
     return new ChunkId(id.getHigh(), id.getLow());
   }
 
-  static io.skerry.proto.rpc.ChunkId chunk(ChunkId id) {
+  public static io.skerry.proto.rpc.ChunkId chunk(ChunkId id) {
     return io.skerry.proto.rpc.ChunkId.newBuilder().setHigh(id.high()).setLow(id.low()).build();
   }
 
-  static IdRange range(io.skerry.proto.rpc.IdRange range) {
+  public static IdRange range(io.skerry.proto.rpc.IdRange range) {
     try {
       return new IdRange(range.getFirst(), range.getLast());
     } catch (IllegalArgumentException e) {
@@ -191,14 +191,14 @@ final class Translation {
     }
   }
 
-  static io.skerry.proto.rpc.IdRange range(IdRange range) {
+  public static io.skerry.proto.rpc.IdRange range(IdRange range) {
     return io.skerry.proto.rpc.IdRange.newBuilder()
         .setFirst(range.first())
         .setLast(range.last())
         .build();
   }
 
-  static Failure invalid(String message) {
+  public static Failure invalid(String message) {
     return new Failure(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

@@ -17,24 +17,24 @@ public record Voters(
     settings = Map.copyOf(settings);
   }
 
-  List<Peer> servers() {
+  public List<Peer> servers() {
     return peers.present();
   }
 
-  List<String> addresses() {
+  public List<String> addresses() {
     return peers.addresses();
   }
 
-  List<String> joinAddresses() {
+  public List<String> joinAddresses() {
     return servers().stream().map(Peer::joinAddress).toList();
   }
 
-  Optional<String> joinOf(String address) {
+  public Optional<String> joinOf(String address) {
     return find(address).map(Peer::joinAddress);
   }
 
   /// The name of the server at this address, or the address itself.
-  String nodeOf(String address) {
+  public String nodeOf(String address) {
     return find(address).map(Peer::name).orElse(address);
   }
 
@@ -42,7 +42,7 @@ public record Voters(
     return servers().stream().filter(server -> server.address().equals(address)).findFirst();
   }
 
-  static ServerList serverList(Peers peers) {
+  public static ServerList serverList(Peers peers) {
     Peers.Known known = peers.known();
     ServerList.Builder list = ServerList.newBuilder().setVersion(known.version());
     known

@@ -1,14 +1,14 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.CertificateAuthority;
-import io.skerry.metadata.authority.KeyRing;
-import io.skerry.metadata.authority.KeyServiceException;
-import io.skerry.metadata.authority.KeyStore;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyServiceException;
+import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreFailedException;

@@ -2,8 +2,8 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.BootstrapMaterial;
-import io.skerry.metadata.authority.KeyRing;
+import io.skerry.metadata.security.BootstrapMaterial;
+import io.skerry.metadata.security.KeyRing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.server;
 
-import io.skerry.metadata.membership.HealthCheck;
+import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Optional;

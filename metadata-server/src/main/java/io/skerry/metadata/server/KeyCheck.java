@@ -1,13 +1,13 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.BootstrapMaterial;
-import io.skerry.metadata.authority.KeyRing;
-import io.skerry.metadata.authority.KeyServiceException;
-import io.skerry.metadata.membership.RootDirectory;
-import io.skerry.metadata.membership.RootRows;
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootRows;
 import io.skerry.metadata.model.MasterKeyUse;
 import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.security.BootstrapMaterial;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyServiceException;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,12 +1,13 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.ServerMetrics;
-import io.skerry.metadata.membership.CompactionReport;
-import io.skerry.metadata.membership.Convergence;
-import io.skerry.metadata.membership.Convergences;
-import io.skerry.metadata.membership.Groups;
-import io.skerry.metadata.membership.HealthCheck;
-import io.skerry.metadata.membership.PerGroup;
+import io.skerry.metadata.coordination.delegation.DelegationTable;
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.PerGroup;
+import io.skerry.metadata.health.CompactionReport;
+import io.skerry.metadata.health.HealthCheck;
+import io.skerry.metadata.maintenance.antientropy.Convergence;
+import io.skerry.metadata.maintenance.antientropy.Convergences;
 import io.skerry.metadata.membership.VoterSteps;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
@@ -15,9 +16,8 @@ import io.skerry.metadata.raft.FeedWaits;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.LoopMeter;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.raft.delegation.DelegationTable;
-import io.skerry.metadata.rpc.Grants;
-import io.skerry.metadata.rpc.LoadGate;
+import io.skerry.metadata.rpc.admission.LoadGate;
+import io.skerry.metadata.rpc.auth.Grants;
 
 /// Defines the metrics of a metadata server.
 final class Metrics implements AutoCloseable {

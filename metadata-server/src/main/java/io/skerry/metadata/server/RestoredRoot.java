@@ -1,15 +1,15 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.CertificateAuthority;
-import io.skerry.metadata.authority.KeyRing;
-import io.skerry.metadata.authority.KeyWrap;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyWrap;
 import io.skerry.transport.net.HostPort;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;

@@ -1,10 +1,6 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.KeyRing;
-import io.skerry.metadata.authority.KeyServiceException;
-import io.skerry.metadata.authority.KeyStore;
-import io.skerry.metadata.authority.KeyWrap;
 import io.skerry.metadata.backup.BackupHead;
 import io.skerry.metadata.backup.BackupReading;
 import io.skerry.metadata.backup.SalvagedRows;
@@ -18,6 +14,10 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.SalvagedReplica;
 import io.skerry.metadata.raft.View;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyServiceException;
+import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
-import io.skerry.metadata.membership.Groups;
-import io.skerry.metadata.membership.HealthCheck;
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

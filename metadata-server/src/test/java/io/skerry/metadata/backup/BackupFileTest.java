@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.authority.KeyStore;
-import io.skerry.metadata.authority.KeyWrap;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
@@ -17,6 +15,8 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.View;
+import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;

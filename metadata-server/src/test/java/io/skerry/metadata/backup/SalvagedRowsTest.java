@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.RewrapFileKeys;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.MapVersion;

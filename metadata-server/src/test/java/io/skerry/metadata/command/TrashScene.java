@@ -4,7 +4,14 @@ import static io.skerry.metadata.command.Scene.ADMIN;
 import static io.skerry.metadata.command.Scene.NAMESPACE;
 import static io.skerry.metadata.command.Scene.at;
 
+import io.skerry.metadata.command.fs.DeleteTree;
+import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.fs.RestoreTrash;
+import io.skerry.metadata.command.fs.SetAttributes;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.query.ListTrash;
+import io.skerry.metadata.rules.inode.AttributeChange;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,34 +20,34 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// Short words for what people do with the trash of a scene's namespace.
-record TrashScene(Scene scene) {
+public record TrashScene(Scene scene) {
   /// How long what is removed can be brought back.
-  void keep(long seconds) {
+  public void keep(long seconds) {
     scene.done(NamespaceUpdates.trash(ADMIN, "demo", seconds));
   }
 
   /// Removes a file or tree and answers its number in the trash.
-  long remove(Caller caller, String path) {
+  public long remove(Caller caller, String path) {
     return scene.done(new DeleteTree(scene.tick(), caller, at(path))).ids().get(1);
   }
 
-  RestoreTrash restore(Caller caller, long number) {
+  public RestoreTrash restore(Caller caller, long number) {
     return new RestoreTrash(scene.tick(), caller, NAMESPACE, number, Optional.empty());
   }
 
-  RestoreTrash restore(Caller caller, long number, String target) {
+  public RestoreTrash restore(Caller caller, long number, String target) {
     return new RestoreTrash(scene.tick(), caller, NAMESPACE, number, Optional.of(at(target)));
   }
 
   /// Removes things for good and answers how many went.
-  long empty(Caller caller, Long... numbers) {
+  public long empty(Caller caller, Long... numbers) {
     EmptyTrash command = new EmptyTrash(scene.tick(), caller, NAMESPACE, List.of(numbers));
     Outcome.Done done = scene.done(command);
     return done.ids().get(0);
   }
 
   /// Paths of what somebody sees, newest first, page by page.
-  List<String> listed(Caller caller, String path) {
+  public List<String> listed(Caller caller, String path) {
     List<String> paths = new ArrayList<>();
     long before = Long.MAX_VALUE;
     do {
@@ -51,7 +58,7 @@ record TrashScene(Scene scene) {
     return paths;
   }
 
-  void mode(Caller caller, String path, int mode) {
+  public void mode(Caller caller, String path, int mode) {
     OptionalInt none = OptionalInt.empty();
     OptionalLong never = OptionalLong.empty();
     AttributeChange change =

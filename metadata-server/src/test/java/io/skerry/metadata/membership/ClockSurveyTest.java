@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.authority.KeysHeld;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.security.KeysHeld;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,10 +6,10 @@ import io.skerry.proto.types.ChunkId;
 import java.util.Optional;
 
 /// Committed chunks of the first epoch, without files.
-final class LoneChunks {
+public final class LoneChunks {
   private LoneChunks() {}
 
-  static Chunk of(long counter, int pg, int length) {
+  public static Chunk of(long counter, int pg, int length) {
     ChunkId id = ChunkId.of(Scene.INCARNATION, 1, counter);
     return new Chunk(id, 1, pg, 1, 1, length, 0, length, 0, Optional.empty(), Optional.empty());
   }

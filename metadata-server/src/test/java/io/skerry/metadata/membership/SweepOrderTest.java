@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SweepStep;
+import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Node;

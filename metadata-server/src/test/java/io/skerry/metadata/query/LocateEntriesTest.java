@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;

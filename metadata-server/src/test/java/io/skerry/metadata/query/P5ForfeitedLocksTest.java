@@ -5,15 +5,15 @@ import static io.skerry.metadata.command.Scene.BOB;
 import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.LockWish;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.TakeLock;
+import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Map;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.NewChunk;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;

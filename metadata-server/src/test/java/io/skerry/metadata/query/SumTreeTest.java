@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.DeleteTree;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.Truncate;
+import io.skerry.metadata.command.fs.DeleteTree;
+import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Name;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.skerry.metadata.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import java.io.File;

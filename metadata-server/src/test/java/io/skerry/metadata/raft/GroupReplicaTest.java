@@ -7,14 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.RequestKey;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;

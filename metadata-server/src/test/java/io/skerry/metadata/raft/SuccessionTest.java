@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.OpenSession;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.session.OpenSession;
+import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.raft.delegation.DelegationTable;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;

@@ -2,13 +2,13 @@ package io.skerry.metadata.raft;
 
 import static org.awaitility.Awaitility.await;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;

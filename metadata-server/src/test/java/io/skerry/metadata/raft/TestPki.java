@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.authority.CertificateAuthority;
+import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;

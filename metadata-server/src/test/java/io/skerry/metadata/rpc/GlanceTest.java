@@ -19,6 +19,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.authority.Vault;
+import io.skerry.metadata.security.Vault;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.skerry.metadata.authority.BootstrapMaterial;
-import io.skerry.metadata.authority.CertificateAuthority;
-import io.skerry.metadata.authority.KeyRing;
-import io.skerry.metadata.authority.KeyStore;
 import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.security.BootstrapMaterial;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.HealthRequest;

@@ -16,7 +16,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslContext;
-import io.skerry.metadata.authority.CertificateAuthority;
+import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.BackupServiceGrpc;

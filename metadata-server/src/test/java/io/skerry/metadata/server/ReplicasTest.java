@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.CreateNamespace;
-import io.skerry.metadata.command.Electorate;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.cluster.Electorate;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.rules.permission.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

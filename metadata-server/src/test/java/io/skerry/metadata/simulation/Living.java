@@ -1,7 +1,7 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;

@@ -7,10 +7,10 @@ import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.CloneFile;
-import io.skerry.metadata.command.CloneTree;
-import io.skerry.metadata.command.Mode;
+import io.skerry.metadata.command.fs.CloneFile;
+import io.skerry.metadata.command.fs.CloneTree;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;

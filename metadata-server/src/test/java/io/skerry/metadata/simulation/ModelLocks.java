@@ -6,12 +6,12 @@ import static io.skerry.proto.types.ErrorCode.SESSION_LOST;
 import static io.skerry.proto.types.ErrorCode.TOO_MANY_LOCKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.LockWish;
-import io.skerry.metadata.command.ReleaseLocks;
-import io.skerry.metadata.command.TakeLock;
+import io.skerry.metadata.command.fs.ReleaseLocks;
+import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockHolding;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.rules.lock.LockWish;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.InodeId;

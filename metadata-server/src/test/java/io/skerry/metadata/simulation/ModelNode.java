@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.NewChunk;
+import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;

@@ -6,10 +6,10 @@ import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.NamespaceUpdates;
-import io.skerry.metadata.command.Rename;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SetDirectoryQuota;
+import io.skerry.metadata.command.fs.Rename;
+import io.skerry.metadata.command.fs.SetDirectoryQuota;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;

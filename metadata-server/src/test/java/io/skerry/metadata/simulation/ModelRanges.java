@@ -4,11 +4,11 @@ import static io.skerry.proto.types.ErrorCode.CAPABILITY_REFUSED;
 import static io.skerry.proto.types.ErrorCode.INVALID_ARGUMENT;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.CloneRange;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.PunchHole;
-import io.skerry.metadata.command.Truncate;
+import io.skerry.metadata.command.fs.CloneRange;
+import io.skerry.metadata.command.fs.PunchHole;
+import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Arrays;
 import java.util.Optional;

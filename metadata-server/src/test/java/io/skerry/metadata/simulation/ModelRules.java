@@ -6,7 +6,7 @@ import static io.skerry.proto.types.ErrorCode.NO_SUCH_DEVICE;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.SYMBOLIC_LINK_LOOP;
 
-import io.skerry.metadata.command.Caller;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 

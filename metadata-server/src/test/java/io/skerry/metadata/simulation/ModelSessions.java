@@ -7,9 +7,9 @@ import static io.skerry.proto.types.ErrorCode.NOT_INLINE;
 import static io.skerry.proto.types.ErrorCode.QUOTA_EXCEEDED;
 import static io.skerry.proto.types.ErrorCode.STALE_EPOCH;
 
-import io.skerry.metadata.command.CloseForWrite;
-import io.skerry.metadata.command.NewChunk;
-import io.skerry.metadata.command.ReleaseAllocations;
+import io.skerry.metadata.command.fs.CloseForWrite;
+import io.skerry.metadata.command.fs.ReleaseAllocations;
+import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;

@@ -6,10 +6,10 @@ import static io.skerry.proto.types.ErrorCode.NOT_FOUND;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.EmptyTrash;
-import io.skerry.metadata.command.ExpireTrash;
-import io.skerry.metadata.command.RestoreTrash;
+import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.fs.RestoreTrash;
+import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;

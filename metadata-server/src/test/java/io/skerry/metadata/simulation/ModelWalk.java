@@ -8,8 +8,8 @@ import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.STALE;
 import static io.skerry.proto.types.ErrorCode.SYMBOLIC_LINK_LOOP;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileTarget;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileTarget;
-import io.skerry.metadata.command.RemoveExtendedAttribute;
-import io.skerry.metadata.command.SetAcl;
-import io.skerry.metadata.command.SetExtendedAttribute;
+import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
+import io.skerry.metadata.command.fs.SetAcl;
+import io.skerry.metadata.command.fs.SetExtendedAttribute;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.LockWish;
-import io.skerry.metadata.command.NamespaceCommand;
-import io.skerry.metadata.command.ReleaseLocks;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.TakeLock;
+import io.skerry.metadata.command.fs.NamespaceCommand;
+import io.skerry.metadata.command.fs.ReleaseLocks;
+import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;

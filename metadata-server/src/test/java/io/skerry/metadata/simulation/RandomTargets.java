@@ -1,8 +1,8 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.FileTarget;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;

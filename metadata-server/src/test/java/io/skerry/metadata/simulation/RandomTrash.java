@@ -1,11 +1,11 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.EmptyTrash;
-import io.skerry.metadata.command.ExpireTrash;
-import io.skerry.metadata.command.NamespaceCommand;
-import io.skerry.metadata.command.RestoreTrash;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.fs.NamespaceCommand;
+import io.skerry.metadata.command.fs.RestoreTrash;
+import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.rules.permission.Caller;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.ConfirmTasks;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.membership.NodeTasks;
+import io.skerry.metadata.command.replication.ConfirmTasks;
+import io.skerry.metadata.maintenance.repair.NodeTasks;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.PlacementGroup;

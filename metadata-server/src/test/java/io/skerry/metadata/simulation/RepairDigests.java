@@ -2,15 +2,15 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.NoteDivergences;
-import io.skerry.metadata.command.ReconcileCopies;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.convergence.Answer;
-import io.skerry.metadata.convergence.ChunkBook;
-import io.skerry.metadata.convergence.Finding;
-import io.skerry.metadata.convergence.NodeWatch;
-import io.skerry.metadata.convergence.Picture;
-import io.skerry.metadata.convergence.Question;
+import io.skerry.metadata.command.replication.NoteDivergences;
+import io.skerry.metadata.command.replication.ReconcileCopies;
+import io.skerry.metadata.maintenance.antientropy.Answer;
+import io.skerry.metadata.maintenance.antientropy.ChunkBook;
+import io.skerry.metadata.maintenance.antientropy.Finding;
+import io.skerry.metadata.maintenance.antientropy.NodeWatch;
+import io.skerry.metadata.maintenance.antientropy.Picture;
+import io.skerry.metadata.maintenance.antientropy.Question;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;

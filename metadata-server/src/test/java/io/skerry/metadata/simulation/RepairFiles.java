@@ -1,17 +1,17 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.AllocateStripe;
-import io.skerry.metadata.command.ChunkDemand;
-import io.skerry.metadata.command.CodeChunk;
-import io.skerry.metadata.command.NewChunk;
-import io.skerry.metadata.command.PurgeStep;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.Unlink;
+import io.skerry.metadata.command.erasure.AllocateStripe;
+import io.skerry.metadata.command.erasure.CodeChunk;
+import io.skerry.metadata.command.fs.Unlink;
+import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.ReplaceDamaged;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.replication.ReplaceDamaged;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.simulation.RepairDisks.Disk;
 import io.skerry.metadata.simulation.RepairDisks.Mood;

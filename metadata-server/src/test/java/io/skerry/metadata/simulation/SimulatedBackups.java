@@ -3,9 +3,9 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.AdoptBackups;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.ReleaseHeld;
+import io.skerry.metadata.command.backup.AdoptBackups;
+import io.skerry.metadata.command.backup.ReleaseHeld;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;

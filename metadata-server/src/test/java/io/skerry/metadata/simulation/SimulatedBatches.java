@@ -1,7 +1,7 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Batch;
-import io.skerry.metadata.command.Submission;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Holds;
 import io.skerry.metadata.state.MemoryStore;

@@ -2,15 +2,15 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.AllocateStripe;
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.ChunkDemand;
-import io.skerry.metadata.command.CodeChunk;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.DropCopies;
-import io.skerry.metadata.command.OpenSession;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.erasure.AllocateStripe;
+import io.skerry.metadata.command.erasure.CodeChunk;
+import io.skerry.metadata.command.erasure.DropCopies;
+import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Coding;

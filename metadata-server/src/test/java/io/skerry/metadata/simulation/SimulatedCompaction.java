@@ -2,19 +2,19 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.AllocateChunks;
-import io.skerry.metadata.command.Caller;
-import io.skerry.metadata.command.ChunkDemand;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.NewChunk;
-import io.skerry.metadata.command.OpenSession;
-import io.skerry.metadata.command.ReplaceExtents;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.SplitExtent;
+import io.skerry.metadata.command.compaction.ReplaceExtents;
+import io.skerry.metadata.command.compaction.SplitExtent;
+import io.skerry.metadata.command.session.AllocateChunks;
+import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;

@@ -2,10 +2,10 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.AdoptRoot;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.RewrapFileKeys;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Namespace;

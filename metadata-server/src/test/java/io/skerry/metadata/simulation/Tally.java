@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.NamespaceCommand;
+import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -3,13 +3,13 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Acls;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
-import io.skerry.testkit.promise.Contents;
+import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,6 +9,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

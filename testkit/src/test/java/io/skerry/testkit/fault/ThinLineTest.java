@@ -8,7 +8,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.promise.Contents;
+import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;

@@ -8,6 +8,7 @@ import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestJvm;
+import io.skerry.testkit.support.CliRun;
 import java.io.BufferedReader;
 import java.io.File;
 import java.nio.file.Files;

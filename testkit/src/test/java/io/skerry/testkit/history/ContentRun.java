@@ -13,7 +13,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.history.ContentModel.Access;
 import io.skerry.testkit.history.ContentModel.Content;
-import io.skerry.testkit.promise.Contents;
+import io.skerry.testkit.support.Contents;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.skerry.testkit.cluster.Prerequisites;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.FileType;
-import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,7 +3,7 @@ package io.skerry.testkit.mount;
 import io.skerry.cli.Main;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
-import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -14,7 +14,7 @@ import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
-import io.skerry.testkit.fault.CliRun;
+import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -13,7 +13,7 @@ import io.skerry.client.stats.TransferStatistics.NodeTransfer;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.promise.Contents;
+import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

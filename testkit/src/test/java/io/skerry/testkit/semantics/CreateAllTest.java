@@ -12,7 +12,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SmallFile;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.promise.Contents;
+import io.skerry.testkit.support.Contents;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

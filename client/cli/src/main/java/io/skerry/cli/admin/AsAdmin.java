@@ -13,9 +13,9 @@ import java.io.IOException;
 import java.util.List;
 
 /// Runs administration commands and adds to a refusal what the user can do about it.
-final class AsAdmin {
+public final class AsAdmin {
   /// What to do.
-  interface Action {
+  public interface Action {
     void run(ClusterAdmin cluster) throws IOException;
   }
 
@@ -26,7 +26,7 @@ final class AsAdmin {
 
   private AsAdmin() {}
 
-  static int run(Shell shell, Action action) throws IOException {
+  public static int run(Shell shell, Action action) throws IOException {
     return run(shell, List.of(), skerry -> action.run(skerry.cluster()));
   }
 

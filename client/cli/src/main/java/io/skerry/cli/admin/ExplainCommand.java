@@ -1,5 +1,7 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.admin.namespace.NamespaceSetting;
+import io.skerry.cli.admin.node.NodeUse;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.ExitCode;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.stub.StreamObserver;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.played.PlayedServer;
-import io.skerry.client.played.TestAuthority;
+import io.skerry.client.fake.PlayedServer;
+import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc.JoinServiceImplBase;

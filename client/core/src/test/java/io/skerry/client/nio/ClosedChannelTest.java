@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
-import io.skerry.client.played.PlayedCluster;
-import io.skerry.client.played.PlayedStorage;
-import io.skerry.client.played.PlayedStorage.Mood;
+import io.skerry.client.fake.PlayedCluster;
+import io.skerry.client.fake.PlayedStorage;
+import io.skerry.client.fake.PlayedStorage.Mood;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;

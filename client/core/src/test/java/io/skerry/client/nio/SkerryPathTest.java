@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.config.ClientConfig;
-import io.skerry.client.played.TestAuthority;
+import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.net.URI;

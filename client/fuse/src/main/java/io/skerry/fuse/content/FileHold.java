@@ -6,7 +6,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.ahead.EarlyOpens;
+import io.skerry.fuse.prefetch.EarlyOpens;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;

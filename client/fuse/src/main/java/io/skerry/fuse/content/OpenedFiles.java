@@ -3,7 +3,7 @@ package io.skerry.fuse.content;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.ahead.EarlyOpens;
+import io.skerry.fuse.prefetch.EarlyOpens;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;

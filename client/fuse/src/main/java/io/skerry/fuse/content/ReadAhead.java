@@ -5,7 +5,7 @@ import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.ahead.EarlyOpens;
+import io.skerry.fuse.prefetch.EarlyOpens;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseFailure;
 import io.skerry.proto.types.ErrorCode;

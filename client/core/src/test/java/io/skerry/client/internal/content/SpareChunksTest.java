@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
+import io.skerry.client.fake.PlayedCluster;
 import io.skerry.client.internal.layout.PlacedChunk;
-import io.skerry.client.played.PlayedCluster;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.played.PlayedCluster;
+import io.skerry.client.fake.PlayedCluster;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;

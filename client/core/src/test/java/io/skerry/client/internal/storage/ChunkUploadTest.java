@@ -3,9 +3,9 @@ package io.skerry.client.internal.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.fake.PlayedStorage.Mood;
 import io.skerry.client.internal.layout.ChunkMember;
 import io.skerry.client.internal.layout.PlacedChunk;
-import io.skerry.client.played.PlayedStorage.Mood;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.SealedLayout;

@@ -1,9 +1,9 @@
 package io.skerry.client.internal.storage;
 
+import io.skerry.client.fake.PlayedCluster;
+import io.skerry.client.fake.PlayedStorage;
 import io.skerry.client.internal.layout.ChunkMember;
 import io.skerry.client.internal.transport.Channels;
-import io.skerry.client.played.PlayedCluster;
-import io.skerry.client.played.PlayedStorage;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkId;
 

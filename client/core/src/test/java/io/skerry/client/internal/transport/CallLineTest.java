@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.client.played.PlayedCalls;
-import io.skerry.client.played.PlayedNames;
-import io.skerry.client.played.PlayedServer;
-import io.skerry.client.played.TestAuthority;
+import io.skerry.client.fake.PlayedCalls;
+import io.skerry.client.fake.PlayedNames;
+import io.skerry.client.fake.PlayedServer;
+import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallAnswer;

@@ -1,0 +1,91 @@
+package io.skerry.cli.admin.backup;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.BackupStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Writes a backup of the metadata.
+@Command(
+    name = "create",
+    header = "Write a backup of all metadata to a file, while the cluster goes on.",
+    description =
+        "Names, permissions, users, placement and the wrapped keys; contents stay on the storage"
+            + " nodes. The file is sealed: restoring needs the cluster's master key.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry --as admin backup create /backups/monday.skerry",
+      "  skerry --as admin backup create --keep 7 -f /backups/latest.skerry"
+    })
+public final class BackupCreate implements Callable<Integer> {
+  private static final int DAYS_MAX = 3_650;
+
+  @Parameters(paramLabel = "FILE", description = "Where to write it, best on another machine.")
+  private String file = "";
+
+  @Option(
+      names = {"-f", "--force"},
+      description = "Replace a file that is there, once the new backup is complete.")
+  private boolean force;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "DAYS",
+      description =
+          "How long what is deleted after the backup is held on the storage nodes for it (30).")
+  private int days = 30;
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public BackupCreate(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (days < 1 || days > DAYS_MAX) {
+      throw Failure.usage("--keep must be between 1 and " + DAYS_MAX + " days");
+    }
+    Path target = shell.local(file);
+    if (Files.isDirectory(target)) {
+      throw Failure.of(file + ": is a directory; name the file to write");
+    }
+    if (!force && Files.exists(target)) {
+      throw Failure.of(file + ": exists already (use -f to replace it)");
+    }
+    Path folder = target.getParent();
+    if (folder == null || !Files.isDirectory(folder)) {
+      throw Failure.of(folder + ": no such directory");
+    }
+    return AsAdmin.run(
+        shell, cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
+  }
+
+  private void report(BackupStatus backup, Path target) throws IOException {
+    Terminal terminal = shell.terminal();
+    long bytes = Files.size(target);
+    if (json) {
+      Map<String, Object> object = BackupList.json(backup);
+      object.putAll(Json.object("file", target, "bytes", bytes));
+      terminal.line(Json.text(object));
+      return;
+    }
+    terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.ofBytes(bytes)));
+    terminal.line("data that is deleted from now on is held for it until " + backup.expires());
+  }
+}

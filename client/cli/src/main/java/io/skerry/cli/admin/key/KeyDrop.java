@@ -1,0 +1,75 @@
+package io.skerry.cli.admin.key;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.MasterKeyStatus;
+import io.skerry.transport.security.KeyStoreText;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Takes former master keys out of a key store.
+@Command(
+    name = "drop",
+    header = "Take the master keys out of a master key file that the cluster needs no more.",
+    description =
+        "Backups that were taken under a former key can be restored only with it: keep a copy with"
+            + " them. What was erased (skerry key erase) is gone for good when every copy of the"
+            + " former keys is destroyed.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry --as admin key drop master.key"})
+public final class KeyDrop implements Callable<Integer> {
+  @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
+  private String file = "";
+
+  private final Shell shell;
+
+  public KeyDrop(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    KeyStoreFile store = new KeyStoreFile(shell.local(file));
+    KeyStoreText text = store.read();
+    return AsAdmin.run(shell, cluster -> drop(cluster, store, text));
+  }
+
+  private void drop(ClusterAdmin cluster, KeyStoreFile store, KeyStoreText text)
+      throws IOException {
+    MasterKeyStatus master = cluster.keys().master();
+    for (MasterKeyStatus.Server server : master.servers()) {
+      if (!server.up() || server.version() != master.version()) {
+        throw Failure.of(
+            "metadata server %s may need a former master key to start again: %s"
+                .formatted(
+                    server.name(),
+                    server.up() ? "try again in a moment" : "start it, and try again"));
+      }
+    }
+    List<String> names = text.entries().stream().map(KeyStoreText.Entry::name).toList();
+    int used = names.indexOf(master.name());
+    if (used < 0) {
+      throw Failure.of(
+          "%s does not have master key %s, which the cluster uses"
+              .formatted(store.path(), master.name()));
+    }
+    Terminal terminal = shell.terminal();
+    if (used == 0) {
+      terminal.line(
+          "%s has no former master key; %s is in use".formatted(store.path(), master.name()));
+      return;
+    }
+    // What comes behind the one in use is to replace it.
+    store.write(new KeyStoreText(text.entries().subList(used, names.size())));
+    names.subList(0, used).forEach(name -> terminal.line("dropped master key " + name));
+    master
+        .since()
+        .ifPresent(since -> terminal.line("backups from before " + since + " still need it"));
+  }
+}

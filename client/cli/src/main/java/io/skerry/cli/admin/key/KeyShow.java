@@ -1,0 +1,50 @@
+package io.skerry.cli.admin.key;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.namespace.NamespaceShow;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.KeyStatus;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows the key of one namespace, without the key itself.
+@Command(
+    name = "show",
+    header = "Show the version of a namespace's key, and how far a change of it is.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry --as admin key show /demo", "  skerry --as admin key show /demo --json"})
+public final class KeyShow implements Callable<Integer> {
+  @Parameters(paramLabel = "NAMESPACE", description = "Whose key.")
+  private String namespace = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public KeyShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+
+    String name = NamespaceShow.find(cluster, namespace).name();
+    KeyStatus key =
+        cluster.keys().list().stream()
+            .filter(known -> known.namespace().equals(name))
+            .findFirst()
+            .orElseThrow(() -> Failure.of("/" + name + " has no key yet; try again in a moment"));
+    shell.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.words(key));
+  }
+}

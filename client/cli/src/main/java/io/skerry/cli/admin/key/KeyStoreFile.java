@@ -1,0 +1,58 @@
+package io.skerry.cli.admin.key;
+
+import io.skerry.cli.shell.Failure;
+import io.skerry.transport.security.KeyStoreText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/// A file with master keys, as a person changes it. Its owner stays, and whoever reads it meanwhile
+/// sees it before or after.
+record KeyStoreFile(Path path) {
+  KeyStoreText read() throws IOException {
+    if (!Files.isRegularFile(path)) {
+      throw Failure.of(path + ": no such file");
+    }
+    try {
+      return KeyStoreText.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
+    } catch (IllegalArgumentException e) {
+      throw Failure.of(path + ": " + e.getMessage());
+    }
+  }
+
+  void write(KeyStoreText text) throws IOException {
+    Path fresh = path.resolveSibling(path.getFileName() + ".new");
+    Files.deleteIfExists(fresh);
+    Set<StandardOpenOption> options =
+        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    try (FileChannel out =
+        FileChannel.open(
+            fresh,
+            options,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      ByteBuffer bytes = StandardCharsets.US_ASCII.encode(text.text());
+      while (bytes.hasRemaining()) {
+        out.write(bytes);
+      }
+      out.force(true);
+    }
+    if (Files.exists(path)) {
+      // The folder's owner could put a link here, and be given any file by root.
+      Files.getFileAttributeView(fresh, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+          .setOwner(Files.getOwner(path));
+    }
+    Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try (FileChannel folder = FileChannel.open(path.toAbsolutePath().getParent())) {
+      folder.force(true);
+    }
+  }
+}

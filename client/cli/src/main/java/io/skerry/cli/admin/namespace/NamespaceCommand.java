@@ -1,0 +1,22 @@
+package io.skerry.cli.admin.namespace;
+
+import picocli.CommandLine.Command;
+
+/// Commands about namespaces.
+@Command(
+    name = "namespace",
+    header = "List, create, show and configure namespaces.",
+    subcommands = {
+      NamespaceList.class,
+      NamespaceCreate.class,
+      NamespaceShow.class,
+      NamespaceSet.class,
+      NamespaceGrant.class,
+      NamespaceRecode.class
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry namespace list",
+      "  skerry --as admin namespace create photos --owner alice"
+    })
+public final class NamespaceCommand {}

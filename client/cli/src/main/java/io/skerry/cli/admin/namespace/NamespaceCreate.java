@@ -1,0 +1,136 @@
+package io.skerry.cli.admin.namespace;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.SiteCopies;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Creates a namespace.
+@Command(
+    name = "create",
+    header = "Create a namespace.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry --as admin namespace create photos --owner alice",
+      "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
+      "  skerry --as admin namespace create films --owner alice --compression none",
+      "  skerry --as admin namespace create lake --owner alice --own-group",
+      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
+    })
+public final class NamespaceCreate implements Callable<Integer> {
+  @Option(names = "--owner", paramLabel = "USER", description = "Owner (default: you).")
+  private String owner = "";
+
+  @Option(names = "--group", paramLabel = "GROUP", description = "Group (default: the owner's).")
+  private String group = "";
+
+  @Option(names = "--mode", paramLabel = "MODE", description = "Octal mode (default: 755).")
+  private String mode = "0";
+
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      description = "Replicas of every chunk (default: 3; on a standalone server 1).")
+  private Optional<String> replicas = Optional.empty();
+
+  @Option(names = "--min-replicas", paramLabel = "N", description = "Replicas a write waits for.")
+  private Optional<String> minReplicas = Optional.empty();
+
+  @Option(
+      names = "--sites",
+      paramLabel = "SITE=N,...",
+      description = "Replicas at each site, and none elsewhere (default: anywhere).")
+  private Optional<String> sites = Optional.empty();
+
+  @Option(
+      names = "--inline-threshold",
+      paramLabel = "SIZE",
+      description = "Keep files up to this size with the metadata, like 4K; or disabled.")
+  private Optional<String> inlineThreshold = Optional.empty();
+
+  @Option(
+      names = "--compression",
+      paramLabel = "HOW",
+      description = "Compress contents: zstd (default), or none.")
+  private Optional<String> compression = Optional.empty();
+
+  @Option(names = "--own-group", description = "Make a metadata group for it alone, for ever.")
+  private boolean ownGroup;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
+  private String name = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public NamespaceCreate(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (!mode.matches("[0-7]{1,4}")) {
+      throw Failure.usage("invalid mode: \"" + mode + '"');
+    }
+    NamespaceUpdate settings = settings();
+    NamespaceSpec plain =
+        NamespaceSpec.of(name.startsWith("/") ? name.substring(1) : name)
+            .withOwner(owner)
+            .withGroup(group)
+            .withMode(Integer.parseInt(mode, 8))
+            .withCopies(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
+            .withSites(settings.sites().orElse(SiteCopies.ANYWHERE))
+            .withOwnGroup(ownGroup);
+    NamespaceSpec sized = settings.inlineThreshold().map(plain::withInline).orElse(plain);
+    NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
+    return AsAdmin.run(
+        shell,
+        cluster -> {
+          boolean single =
+              replicas.isEmpty()
+                  && spec.minCopies() <= 1
+                  && spec.sites().anywhere()
+                  && singleNode(cluster);
+          NamespaceStatus made = cluster.createNamespace(single ? spec.withCopies(1, 1) : spec);
+          String words =
+              "created /"
+                  + made.name()
+                  + ", owner "
+                  + made.owner()
+                  + (single ? ", with one replica because the cluster has one storage node" : "");
+          shell.terminal().line(json ? Json.text(NamespaceList.json(made)) : words);
+        });
+  }
+
+  private NamespaceUpdate settings() {
+    NamespaceUpdate.Builder settings = NamespaceUpdate.builder();
+    replicas.ifPresent(text -> NamespaceSetting.REPLICAS.parse(settings, text));
+    minReplicas.ifPresent(text -> NamespaceSetting.MIN_REPLICAS.parse(settings, text));
+    sites.ifPresent(text -> NamespaceSetting.SITES.parse(settings, text));
+    inlineThreshold.ifPresent(text -> NamespaceSetting.INLINE_THRESHOLD.parse(settings, text));
+    compression.ifPresent(text -> NamespaceSetting.COMPRESSION.parse(settings, text));
+    return settings.build();
+  }
+
+  /// Whether the cluster has exactly one metadata server and one storage node, up or down.
+  private static boolean singleNode(ClusterAdmin cluster) throws IOException {
+    List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
+    return Collections.frequency(roles, "metadata") == 1
+        && Collections.frequency(roles, "storage") == 1;
+  }
+}

@@ -1,0 +1,139 @@
+package io.skerry.cli.admin.namespace;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.NamespaceUpdate;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Changes the settings listed in [NamespaceSetting].
+@Command(
+    name = "set",
+    header = "Change settings of a namespace.",
+    modelTransformer = NamespaceSet.KeyTable.class,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry --as admin namespace set demo trash=7d quota-bytes=500G",
+      "  skerry --as admin namespace set demo erasure-coding=rs-4-2 erasure-coding-after=1d",
+      "  skerry --as admin namespace set photos,scans sites=berlin=2,paris=1"
+    })
+public final class NamespaceSet implements Callable<Integer> {
+  private static final int KEY_TABLE_WIDTH = 98;
+
+  @Option(names = "--json", description = "Print one JSON object per namespace.")
+  private boolean json;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME[,NAME]",
+      description =
+          "Namespaces that share placement groups must change replicas or sites together.")
+  private String names = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "KEY=VALUE",
+      description = "The settings to change. Either all are applied or none.")
+  private List<String> assignments = new ArrayList<>();
+
+  private final Shell shell;
+
+  public NamespaceSet(Shell shell) {
+    this.shell = shell;
+  }
+
+  /// Adds the table of keys to the help text.
+  static final class KeyTable implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec spec) {
+      Map<String, String> keys = new LinkedHashMap<>();
+      for (NamespaceSetting setting : NamespaceSetting.values()) {
+        keys.put(setting.usage(), setting.description());
+      }
+      spec.usageMessage().width(KEY_TABLE_WIDTH);
+      String table = spec.commandLine().getHelp().createTextTable(keys).toString();
+      spec.usageMessage().description("%nKeys:", table);
+      return spec;
+    }
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Set<NamespaceSetting> settings = EnumSet.noneOf(NamespaceSetting.class);
+    NamespaceUpdate.Builder update = NamespaceUpdate.builder();
+    for (String assignment : assignments) {
+      String[] parts = assignment.split("=", 2);
+      if (parts.length != 2) {
+        throw Failure.usage("expected KEY=VALUE, not \"" + assignment + '"');
+      }
+      NamespaceSetting setting = NamespaceSetting.ofKey(parts[0]);
+      if (!settings.add(setting)) {
+        throw Failure.usage("duplicate key \"" + setting.key() + '"');
+      }
+      setting.parse(update, parts[1]);
+    }
+    return AsAdmin.run(shell, cluster -> apply(cluster, update.build(), settings));
+  }
+
+  private void apply(ClusterAdmin cluster, NamespaceUpdate update, Set<NamespaceSetting> settings)
+      throws IOException {
+    Map<String, NamespaceStatus> before = new LinkedHashMap<>();
+    for (String name : names.split(",", -1)) {
+      NamespaceStatus found = NamespaceShow.find(cluster, name);
+      before.put(found.name(), found);
+    }
+    cluster.updateNamespace(List.copyOf(before.keySet()), update);
+    for (NamespaceStatus after : cluster.namespaces()) {
+      NamespaceStatus previous = before.get(after.name());
+      if (previous != null) {
+        print(previous, after, settings);
+      } else if (!json && before.values().stream().anyMatch(it -> sharesNewVoters(it, after))) {
+        print(after, after, Set.of(NamespaceSetting.VOTERS));
+      }
+    }
+  }
+
+  private static boolean sharesNewVoters(NamespaceStatus before, NamespaceStatus other) {
+    return before.metadataGroup() == other.metadataGroup()
+        && !before.voters().equals(other.voters());
+  }
+
+  /// Prints the requested settings and any others that changed as a result.
+  private void print(
+      NamespaceStatus before, NamespaceStatus after, Set<NamespaceSetting> requested) {
+    if (json) {
+      shell.terminal().line(Json.text(NamespaceList.json(after)));
+      return;
+    }
+    String values =
+        Stream.of(NamespaceSetting.values())
+            .filter(it -> requested.contains(it) || !it.format(before).equals(it.format(after)))
+            .map(it -> it.key() + '=' + it.format(after))
+            .collect(Collectors.joining(" "));
+    shell.terminal().line("/" + after.name() + ": " + values);
+    if (!before.sites().equals(after.sites())) {
+      shell.terminal().line("data moves in the background; see: skerry health");
+      shell.terminal().line("take a new backup: existing backups refer to the old sites");
+    } else if (before.copies() != after.copies()) {
+      shell.terminal().line("existing data is copied in the background; see: skerry health");
+    }
+  }
+}

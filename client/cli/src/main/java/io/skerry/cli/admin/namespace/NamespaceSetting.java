@@ -1,0 +1,218 @@
+package io.skerry.cli.admin.namespace;
+
+import io.skerry.cli.config.SitesText;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.SiteCopies;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The keys of `namespace set` and `namespace show`. Each parser accepts the output of its
+/// formatter.
+@SuppressWarnings("ImmutableEnumChecker") // the functions are stateless
+public enum NamespaceSetting {
+  REPLICAS(
+      "replicas",
+      "N",
+      "Replicas of each chunk. Can only be raised, which also raises min-replicas to at"
+          + " least 2 by default. Existing data is copied in the background.",
+      (update, text) -> update.replicas(count(text)),
+      it -> Integer.toString(it.copies())),
+  MIN_REPLICAS(
+      "min-replicas",
+      "N",
+      "Replicas that must be durable before a write is acknowledged. Writes to open files"
+          + " may fail when it changes.",
+      (update, text) -> update.minReplicas(count(text)),
+      it -> Integer.toString(it.minCopies())),
+  SITES(
+      "sites",
+      "SITE=N,...|anywhere",
+      "Replicas at each site. Can be changed only if the namespace was created with"
+          + " --sites. The old sites keep receiving data until the move completes.",
+      (update, text) ->
+          update.sites(text.equals("anywhere") ? SiteCopies.ANYWHERE : SitesText.parse(text)),
+      it -> it.sites().toString()),
+  ERASURE_CODING(
+      "erasure-coding",
+      "rs-K-M|none",
+      "Encode chunks of at least 1 MiB into K data and M parity shards, each on a different"
+          + " node. To convert existing shards, run: skerry namespace recode.",
+      NamespaceSetting::parseErasureCoding,
+      it -> it.coding().map(Coding::toString).orElse("none")),
+  ERASURE_CODING_AFTER(
+      "erasure-coding-after",
+      "DURATION",
+      "Age at which a chunk is encoded (default: 1h). Requires erasure-coding.",
+      (update, text) -> update.erasureCodingAfter(Quantity.duration(text)),
+      it ->
+          Quantity.ofDuration(
+              it.coding().isPresent()
+                  ? Duration.ofSeconds(it.codingAfterSeconds())
+                  : NamespaceUpdate.DEFAULT_ERASURE_CODING_AFTER)),
+  COMPRESSION(
+      "compression",
+      "zstd|none",
+      "Compression of new data. With zstd, block lengths reveal to storage nodes how well"
+          + " the data compresses.",
+      (update, text) -> update.compression(compression(text)),
+      it -> it.compression().toString()),
+  INLINE_THRESHOLD(
+      "inline-threshold",
+      "SIZE|disabled",
+      "Store new files up to this size (at most 64K) on the metadata servers.",
+      (update, text) ->
+          update.inlineThreshold(
+              text.equals("disabled") ? 0 : Math.clamp(Quantity.bytes(text), 0, Integer.MAX_VALUE)),
+      it -> it.inlineBytes() == 0 ? "disabled" : exactSize(it.inlineBytes())),
+  TRASH(
+      "trash",
+      "DURATION|disabled",
+      "How long deleted files can be restored; also applies to files already in the trash."
+          + " They count toward the quota, and the oldest are purged when it is reached.",
+      (update, text) ->
+          update.trash(text.equals("disabled") ? Duration.ZERO : Quantity.duration(text)),
+      it ->
+          it.trashSeconds() == 0
+              ? "disabled"
+              : Quantity.ofDuration(Duration.ofSeconds(it.trashSeconds()))),
+  QUOTA_BYTES(
+      "quota-bytes",
+      "SIZE|none",
+      "Limit on file data, excluding holes and redundancy.",
+      (update, text) -> update.quotaBytes(Quantity.limit(text)),
+      it -> it.quotaBytes() == 0 ? "none" : exactSize(it.quotaBytes())),
+  QUOTA_INODES(
+      "quota-inodes",
+      "N|none",
+      "Limit on the number of files, directories and links.",
+      (update, text) -> update.quotaInodes(Quantity.limit(text)),
+      it -> it.quotaInodes() == 0 ? "none" : Long.toString(it.quotaInodes())),
+  LEADER_SITE(
+      "leader-site",
+      "SITE|none",
+      "Preferred site of the metadata leader. A shared metadata group follows the most"
+          + " common preference of its namespaces.",
+      (update, text) -> update.leaderSite(text.equals("none") ? "" : text),
+      it -> it.homeSite().isEmpty() ? "none" : it.homeSite()),
+  VOTERS(
+      "voters",
+      "SERVER,...|default",
+      "The 3 to 9 voters of the metadata group; affects all its namespaces. Without a"
+          + " majority of them the group is unavailable and drains and backups stall. If a"
+          + " majority is lost, all metadata must be restored from a backup.",
+      (update, text) -> update.voters(text.equals("default") ? List.of() : servers(text)),
+      it -> it.voters().isEmpty() ? "default" : String.join(",", it.voters()));
+
+  private final String key;
+  private final String syntax;
+  private final String description;
+  private final BiConsumer<NamespaceUpdate.Builder, String> parser;
+  private final Function<NamespaceStatus, String> formatter;
+
+  NamespaceSetting(
+      String key,
+      String syntax,
+      String description,
+      BiConsumer<NamespaceUpdate.Builder, String> parser,
+      Function<NamespaceStatus, String> formatter) {
+    this.key = key;
+    this.syntax = syntax;
+    this.description = description;
+    this.parser = parser;
+    this.formatter = formatter;
+  }
+
+  String key() {
+    return key;
+  }
+
+  String usage() {
+    return key + '=' + syntax;
+  }
+
+  String description() {
+    return description;
+  }
+
+  String format(NamespaceStatus namespace) {
+    return formatter.apply(namespace);
+  }
+
+  /// Returns `key: value`.
+  public String line(NamespaceStatus namespace) {
+    return key + ": " + format(namespace);
+  }
+
+  /// Adds a value to an update.
+  ///
+  /// @throws Failure if the value is malformed
+  void parse(NamespaceUpdate.Builder update, String text) {
+    if (text.isEmpty()) {
+      throw Failure.usage("missing value; expected " + usage());
+    }
+    try {
+      parser.accept(update, text);
+    } catch (Failure e) {
+      throw Failure.usage(e.line() + "; expected " + usage());
+    }
+  }
+
+  /// Looks up a setting.
+  ///
+  /// @throws Failure listing the valid keys if the key is unknown
+  static NamespaceSetting ofKey(String key) {
+    List<String> keys = Stream.of(values()).map(NamespaceSetting::key).toList();
+    if (!keys.contains(key)) {
+      throw Failure.usage("unknown key \"" + key + "\"; valid keys: " + String.join(", ", keys));
+    }
+    return Stream.of(values()).filter(it -> it.key.equals(key)).findFirst().orElseThrow();
+  }
+
+  private static int count(String text) {
+    if (!text.matches("[1-9][0-9]{0,8}")) {
+      throw invalid("replica count", text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static void parseErasureCoding(NamespaceUpdate.Builder update, String text) {
+    if (text.equals("none")) {
+      update.disableErasureCoding();
+    } else {
+      update.erasureCoding(Coding.parse(text).orElseThrow(() -> invalid("scheme", text)));
+    }
+  }
+
+  private static Compression compression(String text) {
+    return Stream.of(Compression.values())
+        .filter(it -> it.toString().equals(text))
+        .findFirst()
+        .orElseThrow(() -> invalid("algorithm", text));
+  }
+
+  private static List<String> servers(String text) {
+    List<String> names = List.of(text.split(",", -1));
+    if (names.contains("")) {
+      throw invalid("server list", text);
+    }
+    return names;
+  }
+
+  /// Formats a positive size in the largest unit that needs no rounding.
+  private static String exactSize(long bytes) {
+    int unit = Long.numberOfTrailingZeros(bytes) / 10;
+    return (bytes >> (10 * unit)) + List.of("", "K", "M", "G", "T", "P", "E").get(unit);
+  }
+
+  private static Failure invalid(String kind, String text) {
+    return Failure.usage("invalid " + kind + ": \"" + text + '"');
+  }
+}

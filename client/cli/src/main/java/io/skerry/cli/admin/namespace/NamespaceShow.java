@@ -1,0 +1,91 @@
+package io.skerry.cli.admin.namespace;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows one namespace and what it survives.
+@Command(
+    name = "show",
+    header = "Show the settings and fault tolerance of a namespace.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry namespace show demo", "  skerry namespace show --json demo"})
+public final class NamespaceShow implements Callable<Integer> {
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
+  private String name = "";
+
+  private final Shell shell;
+
+  public NamespaceShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+    NamespaceStatus found = find(cluster, name);
+    Terminal terminal = shell.terminal();
+    if (json) {
+      terminal.line(Json.text(NamespaceList.json(found)));
+      return;
+    }
+    List<String> voters =
+        cluster.describe().groups().stream()
+            .filter(it -> it.group() == found.metadataGroup())
+            .flatMap(it -> it.members().stream())
+            .sorted()
+            .toList();
+    terminal.line("name:           " + found.name());
+    terminal.line("owner:          " + found.owner() + ':' + found.group());
+    terminal.line("mode:           " + NamespaceList.octal(found));
+    terminal.line("roles:          " + NamespaceGrant.words(found));
+    terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
+    terminal.line(
+        "metadata group: "
+            + found.metadataGroup()
+            + ", current voters "
+            + String.join(",", voters));
+    if (found.codedBytes() != 0) {
+      String left = ", up to " + Quantity.ofBytes(found.recodingBytes()) + " left to recode";
+      terminal.line(
+          "erasure-coded:  "
+              + Quantity.ofBytes(found.codedBytes())
+              + (found.recodingBytes() == 0 ? "" : left));
+    }
+    int lost = found.minCopies() - 1;
+    terminal.line(
+        lost < 1
+            ? "survives:       no guarantee: writes are acknowledged with one replica"
+            : "survives:       the loss of " + lost + (lost == 1 ? " node" : " nodes"));
+    terminal.line("settings:");
+    for (NamespaceSetting setting : NamespaceSetting.values()) {
+      terminal.line("  " + setting.line(found));
+    }
+  }
+
+  /// The namespace that a person names, with or without a slash.
+  public static NamespaceStatus find(ClusterAdmin cluster, String name) throws IOException {
+    String plain = name.startsWith("/") ? name.substring(1) : name;
+    return cluster.namespaces().stream()
+        .filter(namespace -> namespace.name().equals(plain))
+        .findFirst()
+        .orElseThrow(() -> Failure.of("/" + plain + ": no such namespace"));
+  }
+}

@@ -1,0 +1,61 @@
+package io.skerry.cli.admin.node;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.ClusterDescription;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows one server.
+@Command(
+    name = "show",
+    header = "Show where a server stands and how full it is; what ails it: skerry explain.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry node show s1", "  skerry node show s1 --json"})
+public final class NodeShow implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", description = "Name of the server.")
+  private String name = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public NodeShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+
+    ClusterDescription.Node node =
+        cluster.describe().nodes().stream()
+            .filter(known -> known.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> Failure.of(name + ": no such server; see: skerry node list"));
+    if (json) {
+      shell.terminal().line(Json.text(NodeList.json(node)));
+      return;
+    }
+    new Table("node:", node.name())
+        .row("role:", node.role())
+        .row("site:", NodeList.known(node.site()))
+        .row("rack:", NodeList.known(node.rack()))
+        .row("address:", NodeList.known(node.address()))
+        .row("state:", node.condition())
+        .row("size:", NodeList.size(node.capacityBytes()))
+        .row("free:", NodeList.size(node.freeBytes()))
+        .print(shell.terminal());
+  }
+}

@@ -1,0 +1,38 @@
+package io.skerry.cli.admin.node;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Shell;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Parameters;
+
+/// Says whether a metadata server votes or follows.
+abstract class NodeVote implements Callable<Integer> {
+  @Parameters(paramLabel = "NODE", description = "Name of the metadata server.")
+  private String name = "";
+
+  private final Shell shell;
+  private final boolean votes;
+
+  NodeVote(Shell shell, boolean votes) {
+    this.shell = shell;
+    this.votes = votes;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(
+        shell,
+        cluster -> {
+          cluster.setNodeVote(name, votes);
+          shell
+              .terminal()
+              .line(
+                  name
+                      + (votes
+                          ? " gets a vote as soon as it has everything"
+                          : " follows without a vote from now on")
+                      + "; see: skerry node list");
+        });
+  }
+}

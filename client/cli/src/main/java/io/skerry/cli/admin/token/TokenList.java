@@ -1,0 +1,68 @@
+package io.skerry.cli.admin.token;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.ClusterAdmin;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Lists access tokens.
+@Command(
+    name = "list",
+    header = "List the access tokens of a user.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry token list", "  skerry --as admin token list carol --json"})
+public final class TokenList implements Callable<Integer> {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "USER",
+      description = "Whose (default: one's own); others are for administrators.")
+  private String user = "";
+
+  @Option(names = "--json", description = "A JSON array.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public TokenList(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+    List<AccessTokenStatus> tokens = cluster.accessTokens(user);
+    if (json) {
+      shell.terminal().line(Json.text(tokens.stream().map(TokenList::json).toList()));
+      return;
+    }
+    Table table = new Table("TOKEN", "USER", "CREATED", "EXPIRES", "SCOPE", "NOTE");
+    for (AccessTokenStatus token : tokens) {
+      table.row(
+          token.id(), token.user(), token.created(), token.expires(), token.scope(), token.note());
+    }
+    table.print(shell.terminal());
+  }
+
+  static Map<String, Object> json(AccessTokenStatus token) {
+    return Json.object(
+        "id", token.id(),
+        "user", token.user(),
+        "note", token.note(),
+        "created", token.created().toString(),
+        "expires", token.expires().toString(),
+        "readOnly", token.scope().readOnly(),
+        "namespace", token.scope().namespace());
+  }
+}

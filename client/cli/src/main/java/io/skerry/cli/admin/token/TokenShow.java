@@ -1,0 +1,71 @@
+package io.skerry.cli.admin.token;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.ClusterAdmin;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows one access token, without its secret.
+@Command(
+    name = "show",
+    header = "Show what an access token permits, and until when.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry token show 5d0f3c9a71b2e846",
+      "  skerry --as admin token show 5d0f3c9a71b2e846 --user carol --json"
+    })
+public final class TokenShow implements Callable<Integer> {
+  @Parameters(paramLabel = "TOKEN", description = "Its id, as: skerry token list shows it.")
+  private String id = "";
+
+  @Option(
+      names = "--user",
+      paramLabel = "USER",
+      description = "Whose it is (default: one's own); others are for administrators.")
+  private String user = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public TokenShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+
+    // The argument is not repeated: it may be the secret, given by mistake.
+    AccessTokenStatus token =
+        cluster.accessTokens(user).stream()
+            .filter(known -> known.id().equals(id))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    Failure.of("no access token of this user has that id; see: skerry token list"));
+    if (json) {
+      shell.terminal().line(Json.text(TokenList.json(token)));
+      return;
+    }
+    new Table("token:", token.id())
+        .row("user:", token.user())
+        .row("created:", token.created())
+        .row("expires:", token.expires())
+        .row("scope:", token.scope())
+        .row("note:", token.note())
+        .print(shell.terminal());
+  }
+}

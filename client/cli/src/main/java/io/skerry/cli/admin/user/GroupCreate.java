@@ -1,0 +1,48 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.client.admin.UserGroup;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Creates a group of users.
+@Command(
+    name = "create",
+    header = "Create a group of users.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry --as admin group create staff",
+      "  skerry --as admin group create video --gid 44"
+    })
+public final class GroupCreate implements Callable<Integer> {
+  @Option(names = "--gid", paramLabel = "N", description = "Number (default: the next free one).")
+  private int gid;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the group.")
+  private String name = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public GroupCreate(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(
+        shell,
+        cluster -> {
+          UserGroup group = cluster.createGroup(name, gid);
+          String words = "created group " + group.name() + ", gid " + group.gid();
+          shell.terminal().line(json ? Json.text(GroupList.json(group)) : words);
+        });
+  }
+}

@@ -1,0 +1,55 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserGroup;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Lists the groups of users.
+@Command(
+    name = "list",
+    header = "List the groups of users.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry group list", "  skerry group list --json"})
+public final class GroupList implements Callable<Integer> {
+  @Option(names = "--json", description = "A JSON array.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public GroupList(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+    Table table = new Table("GROUP", "GID");
+    List<Object> array = new ArrayList<>();
+    for (UserGroup group : cluster.groups()) {
+      table.row(group.name(), group.gid());
+      array.add(json(group));
+    }
+    if (json) {
+      shell.terminal().line(Json.text(array));
+    } else {
+      table.print(shell.terminal());
+    }
+  }
+
+  static Map<String, Object> json(UserGroup group) {
+    return Json.object("name", group.name(), "gid", group.gid());
+  }
+}

@@ -1,0 +1,67 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows one group of users.
+@Command(
+    name = "show",
+    header = "Show a group's number and members.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry group show staff", "  skerry group show staff --json"})
+public final class GroupShow implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", description = "Name of the group.")
+  private String name = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public GroupShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+
+    UserGroup group =
+        cluster.groups().stream()
+            .filter(known -> known.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> Failure.of(name + ": no such group; see: skerry group list"));
+    List<String> members =
+        cluster.users().stream()
+            .filter(user -> user.gid() == group.gid() || user.groups().contains(name))
+            .map(UserAccount::name)
+            .sorted()
+            .toList();
+    if (json) {
+      Map<String, Object> object = GroupList.json(group);
+      object.put("members", members);
+      shell.terminal().line(Json.text(object));
+      return;
+    }
+    new Table("name:", group.name())
+        .row("gid:", group.gid())
+        .row("members:", members.isEmpty() ? "none" : String.join(", ", members))
+        .print(shell.terminal());
+  }
+}

@@ -1,0 +1,61 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.UserAccount;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows one user.
+@Command(
+    name = "show",
+    header = "Show a user's numbers and groups.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  skerry user show alice", "  skerry user show alice --json"})
+public final class UserShow implements Callable<Integer> {
+  @Parameters(paramLabel = "NAME", description = "Name of the user.")
+  private String name = "";
+
+  @Option(names = "--json", description = "One JSON object.")
+  private boolean json;
+
+  private final Shell shell;
+
+  public UserShow(Shell shell) {
+    this.shell = shell;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AsAdmin.run(shell, this::print);
+  }
+
+  private void print(ClusterAdmin cluster) throws IOException {
+
+    UserAccount user =
+        cluster.users().stream()
+            .filter(known -> known.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> Failure.of(name + ": no such user; see: skerry user list"));
+    if (json) {
+      shell.terminal().line(Json.text(UserList.json(user)));
+      return;
+    }
+    new Table("name:", user.name())
+        .row("uid:", user.uid())
+        .row("group:", user.group() + ", gid " + user.gid())
+        .row("other groups:", user.groups().isEmpty() ? "none" : String.join(", ", user.groups()))
+        .row(
+            "revoked:",
+            user.revokedAt().map(time -> "certificates from before " + time).orElse("never"))
+        .row("acts for:", UserList.actsFor(user, "nobody"))
+        .print(shell.terminal());
+  }
+}

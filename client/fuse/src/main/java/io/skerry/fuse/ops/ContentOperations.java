@@ -1,0 +1,381 @@
+package io.skerry.fuse.ops;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.LockSpec;
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.content.OpenedFile;
+import io.skerry.fuse.content.OpenedFiles;
+import io.skerry.fuse.content.ReadRight;
+import io.skerry.fuse.prefetch.Lookahead;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.OldPages.Range;
+import io.skerry.fuse.protocol.OpenFlags;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.fuse.protocol.Reply;
+import io.skerry.fuse.tree.KernelPages;
+import io.skerry.fuse.tree.Node;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import java.lang.foreign.MemorySegment;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/// Open files. Closing commits and tells how that went; so does fsync.
+final class ContentOperations {
+  private static final int READ_BYTES_MAX = 1 << 20;
+  private static final int READ = 4;
+  private static final int EXECUTE = 1;
+
+  /// For a thread to take up a release; one that is under way is waited for by the file's monitor.
+  private static final Duration RELEASE_PATIENCE = Duration.ofMillis(100);
+
+  private final OpenedFiles opened;
+  private final Lookahead ahead;
+  private final SecondTries tries;
+  private final LockOperations locks = new LockOperations();
+  private final ClosingHandles closing = new ClosingHandles(RELEASE_PATIENCE);
+  private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
+
+  /// By handle, what is to be run when the kernel has dropped the pages of its file. It does so
+  /// before the open returns, which the first request through the handle shows.
+  private final Map<Long, Runnable> dropping = new ConcurrentHashMap<>();
+
+  private final AtomicLong lastHandle = new AtomicLong();
+  private volatile boolean mapsDirectHandles;
+
+  ContentOperations(OpenedFiles opened, Lookahead ahead, SecondTries tries) {
+    this.opened = opened;
+    this.ahead = ahead;
+    this.tries = tries;
+  }
+
+  void begin(boolean mapsDirect) {
+    mapsDirectHandles = mapsDirect;
+  }
+
+  /// A descriptor of some process, as the kernel holds it.
+  ///
+  /// @param direct whether the kernel was told to keep nothing of what goes through it
+  /// @param failures how many errors of writing the file had had when it was opened
+  /// @param lockers who has locked through it and has not closed it. An open file description
+  ///   (flock, F_OFD_SETLK) never does: its locks end with the handle
+  private record Handle(
+      OpenedFile file,
+      FileSystem opener,
+      Optional<ReadRight> reads,
+      boolean writes,
+      boolean direct,
+      int failures,
+      Set<Locker> lockers) {
+    static Handle of(OpenedFile file, FileSystem as, boolean reads, boolean writes, int flags) {
+      // What is appended may end up behind what others append: the kernel cannot know where.
+      boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
+      Optional<ReadRight> right = reads ? Optional.of(new ReadRight(file, as)) : Optional.empty();
+      return new Handle(
+          file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
+    }
+
+    /// 1 if the file may be mapped for writing through it, else 0.
+    int mappers() {
+      return reads.isPresent() && writes ? 1 : 0;
+    }
+
+    void requireReads() throws SkerryException, FuseFailure {
+      reads.orElseThrow(() -> new FuseFailure(Errno.EBADF)).require();
+    }
+
+    /// Commits, or tells what has been lost of what was written by this descriptor's time.
+    void commit() throws SkerryException {
+      file.commitFor(failures);
+    }
+  }
+
+  private record Locker(LockSpec.Kind kind, long owner) {}
+
+  private Handle handle(long number) throws FuseFailure {
+    Handle handle = handles.get(number);
+    if (handle == null) {
+      throw new FuseFailure(Errno.EBADF);
+    }
+    Optional.ofNullable(dropping.remove(number)).ifPresent(Runnable::run);
+    return handle;
+  }
+
+  /// Whether it is a descriptor that was opened for writing.
+  boolean writes(OptionalLong number) {
+    Handle handle = number.isPresent() ? handles.get(number.getAsLong()) : null;
+    return handle != null && handle.writes();
+  }
+
+  void open(Surface surface, Node node, Operation.Open open, int thread, Reply reply)
+      throws SkerryException, FuseFailure {
+    if (node.type() != FileType.REGULAR) {
+      throw new FuseFailure(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
+    }
+    boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
+    boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
+    if ((open.flags() & OpenFlags.EXECUTE) != 0) {
+      // The kernel only looks whether anybody may.
+      var _ = surface.files().access(surface.path(node), EXECUTE);
+    }
+    if (!writes) {
+      ahead.opens(surface.files(), node);
+    }
+    String path =
+        tries.holds(thread, node) ? surface.path(node) : opened.path(surface.files(), node);
+    OpenedFile file = opened.open(surface.files(), node, path, reads, writes);
+    Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
+    answer(handle, thread, reply);
+    if (handle.mappers() > 0 && file.hasHoles()) {
+      reply.outdateAttributes(node.id()); // they may show them
+    }
+  }
+
+  private void answer(Handle handle, int thread, Reply reply) {
+    long number = lastHandle.incrementAndGet();
+    handles.put(number, handle);
+    handle.file().node().addMappers(handle.mappers());
+    // Beside others the kernel may miss how a file grows, and end a read too early.
+    boolean direct =
+        handle.direct() || (mapsDirectHandles && !handle.writes() && handle.file().contended());
+    Optional<Runnable> drop =
+        direct ? Optional.empty() : handle.file().node().pages().dropAtOpen(thread);
+    drop.ifPresent(done -> dropping.put(number, done));
+    int kept = drop.isEmpty() ? OpenFlags.KEEP_PAGES : 0;
+    reply.opened(number, direct ? kept | OpenFlags.DIRECT : kept);
+  }
+
+  void create(Surface surface, Node parent, Operation.Create create, int thread, Reply reply)
+      throws SkerryException, FuseFailure {
+    String path = surface.nodes().path(parent, create.name());
+    CreateOptions options =
+        CreateOptions.defaults()
+            .withMode(create.mode() & Modes.PERMISSIONS)
+            .withUmask(NameOperations.umask(create.umask()));
+    boolean reads = (create.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
+    FileEditor editor;
+    try {
+      editor = surface.files().edit(path, options);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS
+          || (create.flags() & OpenFlags.EXCLUSIVE) != 0) {
+        throw e;
+      }
+      editor = appeared(surface.files(), path, options, reads);
+    }
+    FileStatus status = editor.status();
+    Node node = surface.nodes().lookedUp(parent, create.name(), status);
+    OpenedFile file = opened.created(surface.files(), node, editor);
+    if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
+      // Somebody else has made it since the kernel looked.
+      file.truncate(surface.files(), 0);
+    }
+    reply.entry(node.id(), surface.attributes(node, status));
+    answer(Handle.of(file, surface.files(), reads, true, create.flags()), thread, reply);
+  }
+
+  /// Opens what has come since the kernel looked. Whether a link is followed, and where to, is for
+  /// the kernel to say, which looks again after ESTALE.
+  private static FileEditor appeared(
+      FileSystem files, String path, CreateOptions options, boolean reads)
+      throws SkerryException, FuseFailure {
+    FileEditor editor;
+    try {
+      editor = files.edit(path, options.updating().withoutFollowing());
+    } catch (SkerryException e) {
+      if (e.errorCode() == ErrorCode.SYMBOLIC_LINK_LOOP) {
+        throw new FuseFailure(Errno.ESTALE);
+      }
+      throw e;
+    }
+    try {
+      if (reads) {
+        var _ = files.access(editor.byNumber(), READ);
+      }
+      return editor;
+    } catch (SkerryException e) {
+      editor.abort();
+      throw e;
+    }
+  }
+
+  void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseFailure {
+    Handle handle = handle(read.handle());
+    MemorySegment target = reply.unfilled(Math.min(read.size(), READ_BYTES_MAX));
+    if (read.direct()) {
+      reply.filled(read(handle, read.offset(), target, _ -> {}));
+      return;
+    }
+    Range range = new Range(read.offset(), read.offset() + target.byteSize());
+    try (KernelPages.Fill fill = handle.file().node().pages().fill(range, thread)) {
+      reply.filled(read(handle, read.offset(), target, fill::answered));
+    }
+  }
+
+  private int read(Handle handle, long position, MemorySegment target, LongConsumer sized)
+      throws SkerryException, FuseFailure {
+    handle.requireReads();
+    locks.require(handle.file());
+    return handle.file().read(position, target, sized);
+  }
+
+  void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseFailure {
+    Handle handle = handle(write.handle());
+    if (!handle.writes()) {
+      throw new FuseFailure(Errno.EBADF);
+    }
+    locks.require(handle.file());
+    handle.file().write(handle.opener(), write, thread);
+    // The kernel is sure to send an FSYNC only after what has gone through its cache.
+    if (write.sync() && (handle.direct() || write.uncached())) {
+      handle.commit();
+    }
+    Node node = handle.file().node();
+    if (write.append() && handle.direct() && node.pages().endIsOld()) {
+      reply.dropFirst(node.id(), node.pages()::dropEnd);
+    }
+    reply.int32((int) write.data().byteSize()).int32(0);
+  }
+
+  FileStatus truncate(long number, long size) throws SkerryException, FuseFailure {
+    Handle handle = handle(number);
+    return handle.file().truncate(handle.opener(), size);
+  }
+
+  /// Where another program may have filled holes through a mapping, all is data (ADR 0136).
+  void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseFailure {
+    Handle handle = handle(seek.handle());
+    OpenedFile file = handle.file();
+    if (file.node().mappers() == handle.mappers()) {
+      reply.int64(file.seek(seek.offset(), seek.hole()));
+      return;
+    }
+    long size = file.size(0);
+    if (seek.offset() < 0 || seek.offset() >= size) {
+      throw new FuseFailure(Errno.ENXIO);
+    }
+    reply.int64(seek.hole() ? size : seek.offset());
+  }
+
+  void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseFailure {
+    Handle source = handle(copy.handle());
+    Handle target = handle(copy.targetHandle());
+    source.requireReads();
+    if (!target.writes()) {
+      throw new FuseFailure(Errno.EBADF);
+    }
+    locks.require(source.file());
+    locks.require(target.file());
+    reply.copied(RangeCopy.share(source.file(), target.file(), target.opener(), copy));
+  }
+
+  void flush(Operation.Flush flush) throws SkerryException, FuseFailure {
+    Handle handle = handle(flush.handle());
+    try {
+      if (handle.writes()) {
+        handle.commit();
+      }
+    } finally {
+      handle.lockers().remove(new Locker(LockSpec.Kind.RANGE, flush.owner()));
+      locks.release(handle.file(), LockSpec.Kind.RANGE, flush.owner());
+      if (!handle.lockers().isEmpty()) {
+        closing.closed(flush.handle(), handle.file().node().id());
+      }
+    }
+  }
+
+  void getLock(Operation.GetLock get, Reply reply) throws SkerryException, FuseFailure {
+    OpenedFile file = handle(get.handle()).file();
+    closing.await(file.node().id(), get.handle());
+    synchronized (file) {
+      locks.get(file, get, reply);
+    }
+  }
+
+  void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseFailure {
+    Handle handle = handle(set.handle());
+    long node = handle.file().node().id();
+    boolean doubtful = closing.any(node, set.handle());
+    try {
+      setLock(handle, set, reply);
+    } catch (FuseFailure e) {
+      if (!doubtful || e.errno() != Errno.EAGAIN) {
+        throw e;
+      }
+      closing.await(node, set.handle());
+      setLock(handle, set, reply);
+    }
+  }
+
+  private void setLock(Handle handle, Operation.SetLock set, Reply reply)
+      throws SkerryException, FuseFailure {
+    if (set.lock().type() != Operation.LockType.NONE) {
+      synchronized (handle.file()) {
+        LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
+        handle.lockers().add(new Locker(kind, set.owner()));
+      }
+    }
+    locks.set(handle.file(), set, reply);
+  }
+
+  void sync(Operation.Sync sync) throws SkerryException, FuseFailure {
+    handle(sync.handle()).commit();
+  }
+
+  void release(Operation.Release release) throws SkerryException, FuseFailure {
+    Handle handle = handle(release.handle());
+    handles.remove(release.handle());
+    OpenedFile file = handle.file();
+    file.node().addMappers(-handle.mappers());
+    try {
+      unlock(handle);
+    } finally {
+      closing.released(release.handle());
+      opened.release(file);
+      if (opened.of(file.node()).isEmpty()) {
+        locks.closed(file);
+      }
+    }
+  }
+
+  /// The kernel does not wait for a release, and may have given the number of an owner to the next
+  /// description of the same file meanwhile: that one keeps what it has.
+  private void unlock(Handle gone) throws SkerryException {
+    Optional<SkerryException> failure = Optional.empty();
+    for (Locker locker : gone.lockers()) {
+      try {
+        unlock(gone, locker);
+      } catch (SkerryException e) {
+        failure = Optional.of(e); // that one is tried again in the background, the others not
+      }
+    }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+  }
+
+  private void unlock(Handle gone, Locker locker) throws SkerryException {
+    synchronized (gone.file()) {
+      if (handles.values().stream()
+          .noneMatch(other -> other.file() == gone.file() && other.lockers().contains(locker))) {
+        locks.release(gone.file(), locker.kind(), locker.owner());
+      }
+    }
+  }
+
+  void allocate(Operation.Allocate allocate) throws SkerryException, FuseFailure {
+    Handle handle = handle(allocate.handle());
+    locks.require(handle.file());
+    Allocation.make(handle.file(), handle.opener(), allocate);
+  }
+}

@@ -1,0 +1,107 @@
+package io.skerry.fuse.ops;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.prefetch.Lookahead;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.fuse.protocol.Reply;
+import io.skerry.fuse.protocol.Reply.DirectoryEntry;
+import io.skerry.fuse.tree.Node;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Listings. A place in a listing is the number of entries before it; whoever goes back to the
+/// beginning gets a fresh one.
+final class DirectoryOperations {
+  /// Entries of the first answer, which shows whether a program looks at them, and of those that
+  /// are lent: it gets through so many before their time is over.
+  private static final int FEW = 128;
+
+  private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
+  private final AtomicLong lastHandle = new AtomicLong();
+  private final OwnChanges changes;
+  private final Lookahead ahead;
+  private final LentNames lent;
+  private final FailureLog failures;
+
+  DirectoryOperations(OwnChanges changes, Lookahead ahead, LentNames lent, FailureLog failures) {
+    this.failures = failures;
+    this.lent = lent;
+    this.changes = changes;
+    this.ahead = ahead;
+  }
+
+  void open(Surface surface, Node node, Reply reply) throws SkerryException, FuseFailure {
+    ahead.opens(surface.files(), node);
+    Listing listing = new Listing(surface, node, changes);
+    listing.begin();
+    long number = lastHandle.incrementAndGet();
+    listings.put(number, listing);
+    reply.opened(number, 0);
+  }
+
+  void read(Surface surface, Node node, Operation.ReadDirectory read, int thread, Reply reply)
+      throws SkerryException, FuseFailure {
+    Listing listing = listings.get(read.handle());
+    if (listing == null) {
+      throw new FuseFailure(Errno.EBADF);
+    }
+    synchronized (listing) {
+      listing.goTo(read.offset());
+      if (read.offset() == 0) {
+        ahead.listing(surface.files(), node);
+      }
+      boolean lookedAt = !reply.mayBeStale() && listing.lookedAt();
+      if (lookedAt && listing.hasNext()) {
+        refill(listing);
+      }
+      // Where rights differ the kernel was not told to ask for nodes.
+      boolean lends = lookedAt && read.plus();
+      LentEntries entries = new LentEntries(surface, node, read.size());
+      int most = lends || read.offset() == 0 ? FEW : Listing.GIVEN_MAX;
+      for (int given = 0; given < most && listing.hasNext(); given++) {
+        if (!(lends ? entries.add(listing) : write(surface, node, listing, read, reply))) {
+          break;
+        }
+        listing.named().ifPresent(entry -> ahead.listed(surface.files(), node, entry));
+        listing.next();
+      }
+      entries.write(lent, thread, reply);
+    }
+  }
+
+  private void refill(Listing listing) throws FuseFailure {
+    try {
+      listing.refill();
+    } catch (SkerryException e) {
+      failures.passedOver("entries of a listing are asked for one by one", e);
+    }
+  }
+
+  /// @return false if there is no room
+  private boolean write(
+      Surface surface, Node node, Listing listing, Operation.ReadDirectory read, Reply reply) {
+    if (read.plus() && !reply.hasRoomForNode(read.size())) {
+      return false;
+    }
+    DirectoryEntry entry = listing.entry();
+    if (read.plus()) {
+      FileStatus status = listing.status();
+      if (status == null || !reply.mayBeStale()) {
+        reply.noNode();
+      } else {
+        surface.entry(node, entry.name(), status, reply);
+      }
+    }
+    return reply.directoryEntry(entry, listing.position() + 1, read.size());
+  }
+
+  void release(Operation.ReleaseDirectory release) throws FuseFailure {
+    if (listings.remove(release.handle()) == null) {
+      throw new FuseFailure(Errno.EBADF);
+    }
+  }
+}

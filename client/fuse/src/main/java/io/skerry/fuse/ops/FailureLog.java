@@ -1,0 +1,88 @@
+package io.skerry.fuse.ops;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Writes down the reasons that an error number does not tell, and few enough of them that no
+/// program can fill the log.
+final class FailureLog {
+  /// Far more than there are, unless a kernel hands on any flags.
+  static final int REASONS_MAX = 200;
+
+  /// Between two lines about one error of the library.
+  static final Duration PAUSE = Duration.ofSeconds(10);
+
+  private static final Set<Errno> UNEXPLAINED =
+      EnumSet.of(Errno.EIO, Errno.EOPNOTSUPP, Errno.ENOSPC);
+
+  private final Consumer<String> log;
+  private final LongSupplier nanos;
+  private final Set<String> said = ConcurrentHashMap.newKeySet();
+  private final Map<ErrorCode, Line> lastFailed = new EnumMap<>(ErrorCode.class);
+  private final Map<ErrorCode, Line> lastPassedOver = new EnumMap<>(ErrorCode.class);
+
+  FailureLog(Consumer<String> log, LongSupplier nanos) {
+    this.log = log;
+    this.nanos = nanos;
+  }
+
+  /// When an error was written down, and how often it has happened since.
+  private record Line(long nanos, long leftOut) {}
+
+  /// What is not supported, once for each operation and reason.
+  void refused(Operation operation, FuseFailure failure) {
+    if (failure.reason().isEmpty() || said.size() >= REASONS_MAX) {
+      return;
+    }
+    String line = line(operation, failure.errno(), failure.reason().get());
+    if (said.add(line)) {
+      log.accept("not supported, " + line);
+    }
+  }
+
+  /// What the library says, unless it is an ordinary answer.
+  void failed(Operation operation, SkerryException failure) {
+    Errno errno = Errors.errno(failure.errorCode());
+    if (UNEXPLAINED.contains(errno)) {
+      sparingly(
+          lastFailed, failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));
+    }
+  }
+
+  /// A failure of which no program is told.
+  void passedOver(String consequence, SkerryException failure) {
+    sparingly(lastPassedOver, failure.errorCode(), consequence + ": " + reason(failure));
+  }
+
+  /// Names of files may have line breaks.
+  private static String reason(SkerryException failure) {
+    return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+  }
+
+  private synchronized void sparingly(Map<ErrorCode, Line> last, ErrorCode code, String line) {
+    long now = nanos.getAsLong();
+    Line before = last.get(code);
+    if (before != null && now - before.nanos() < PAUSE.toNanos()) {
+      last.put(code, new Line(before.nanos(), before.leftOut() + 1));
+      return;
+    }
+    last.put(code, new Line(now, 0));
+    long leftOut = before == null ? 0 : before.leftOut();
+    log.accept(leftOut == 0 ? line : line + " (" + leftOut + " more since the last such line)");
+  }
+
+  private static String line(Operation operation, Errno errno, String reason) {
+    return "answered by " + errno + ": " + operation.getClass().getSimpleName() + ": " + reason;
+  }
+}

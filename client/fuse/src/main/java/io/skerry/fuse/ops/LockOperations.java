@@ -1,0 +1,131 @@
+package io.skerry.fuse.ops;
+
+import io.skerry.client.FileLocks;
+import io.skerry.client.LockHolder;
+import io.skerry.client.LockSpec;
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.content.FileAccess;
+import io.skerry.fuse.content.OpenedFile;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.fuse.protocol.Operation.LockType;
+import io.skerry.fuse.protocol.Reply;
+import io.skerry.fuse.protocol.Signals;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Locks of the programs of this mount, which programs of other mounts and clients see. Whoever
+/// gets a lock sees what was committed before; what was written under it is committed before it is
+/// given back.
+final class LockOperations {
+  /// Programs that wait are interrupted by signals only.
+  private static final Duration FOR_EVER = Duration.ofDays(36_500);
+
+  /// Nodes on which there may be locks of this mount.
+  private final Set<Long> locked = ConcurrentHashMap.newKeySet();
+
+  /// Refuses if a lock of this mount on the file was lost.
+  void require(OpenedFile file) throws SkerryException {
+    if (!locked.isEmpty() && locked.contains(file.node().id())) {
+      FileAccess access = access(file, /* toWrite= */ false);
+      access.files().locks().require(access.path());
+    }
+  }
+
+  private static FileAccess access(OpenedFile file, boolean toWrite) {
+    return file.access(toWrite).orElseThrow();
+  }
+
+  void get(OpenedFile file, Operation.GetLock get, Reply reply) throws SkerryException {
+    LockSpec wanted = spec(get.lock(), LockSpec.Kind.RANGE, get.owner());
+    FileAccess access = access(file, wanted.exclusive());
+    Optional<LockHolder> holder = access.files().locks().find(access.path(), wanted);
+    reply.lock(
+        holder
+            .map(LockOperations::shown)
+            .orElseGet(
+                () ->
+                    new Operation.LockRange(
+                        get.lock().start(), get.lock().end(), LockType.NONE, 0)));
+  }
+
+  /// A process of another machine has no number here.
+  private static Operation.LockRange shown(LockHolder holder) {
+    LockSpec lock = holder.lock();
+    return new Operation.LockRange(
+        lock.start(),
+        lock.end(),
+        lock.exclusive() ? LockType.EXCLUSIVE : LockType.SHARED,
+        holder.own() ? lock.process() : 0);
+  }
+
+  private static LockSpec spec(Operation.LockRange lock, LockSpec.Kind kind, long owner) {
+    return new LockSpec(
+        kind,
+        lock.start(),
+        lock.end(),
+        lock.type() == LockType.EXCLUSIVE,
+        OptionalLong.of(owner),
+        lock.process());
+  }
+
+  void set(OpenedFile file, Operation.SetLock set, Reply reply)
+      throws SkerryException, FuseFailure {
+    LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
+    LockSpec spec = spec(set.lock(), kind, set.owner());
+    if (set.lock().type() == LockType.NONE) {
+      release(file, spec);
+      return;
+    }
+    locked.add(file.node().id());
+    Optional<Signals> waiting = set.waits() ? Optional.of(reply.signals()) : Optional.empty();
+    if (taken(access(file, !set.wholeFile() && spec.exclusive()), spec, waiting).isEmpty()) {
+      throw new FuseFailure(Errno.EAGAIN);
+    }
+    file.look();
+    reply.dropFirst(file.node().id(), file.node().pages()::dropAll);
+  }
+
+  /// @param waiting whoever waits hears signals; empty for one who does not
+  private static OptionalLong taken(FileAccess access, LockSpec spec, Optional<Signals> waiting)
+      throws SkerryException, FuseFailure {
+    FileLocks locks = access.files().locks();
+    if (waiting.isEmpty()) {
+      return locks.tryTake(access.path(), spec);
+    }
+    try {
+      return waiting.get().heardBy(() -> locks.take(access.path(), spec, FOR_EVER));
+    } catch (InterruptedException e) {
+      throw new FuseFailure(Errno.EINTR);
+    }
+  }
+
+  /// Ends all locks of an owner and kind.
+  void release(OpenedFile file, LockSpec.Kind kind, long owner) throws SkerryException {
+    if (locked.contains(file.node().id())) {
+      release(file, new LockSpec(kind, 0, Long.MAX_VALUE, false, OptionalLong.of(owner), 0));
+    }
+  }
+
+  private static void release(OpenedFile file, LockSpec spec) throws SkerryException {
+    FileAccess access = access(file, /* toWrite= */ false);
+    FileLocks locks = access.files().locks();
+    if (!locks.has(access.path(), spec.kind(), spec.owner().orElseThrow())) {
+      return;
+    }
+    try {
+      file.commit();
+    } finally {
+      locks.release(access.path(), spec);
+    }
+  }
+
+  /// Nobody of this mount has the file open any more.
+  void closed(OpenedFile file) {
+    locked.remove(file.node().id());
+  }
+}

@@ -1,0 +1,68 @@
+package io.skerry.fuse.ops;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/// The log has the reasons, and cannot be flooded.
+final class FailureLogTest {
+  private static final Operation SYNC = new Operation.Sync(1);
+
+  private final List<String> lines = new ArrayList<>();
+  private final AtomicLong nanos = new AtomicLong();
+  private final FailureLog log = new FailureLog(lines::add, nanos::get);
+
+  @Test
+  void eachReasonStandsOnceAndOnlySoManyOfThem() {
+    log.refused(SYNC, new FuseFailure(Errno.EBADF));
+    log.refused(SYNC, new FuseFailure(Errno.EINVAL, "why"));
+    log.refused(SYNC, new FuseFailure(Errno.EINVAL, "why"));
+    assertEquals(List.of("not supported, answered by EINVAL: Sync: why"), lines);
+    for (int i = 0; i < 2 * FailureLog.REASONS_MAX; i++) {
+      log.refused(SYNC, new FuseFailure(Errno.EINVAL, "flags " + i));
+    }
+    assertEquals(FailureLog.REASONS_MAX, lines.size());
+  }
+
+  @Test
+  void whatNoProgramIsToldStandsThereThoughItIsOrdinary() {
+    for (int i = 0; i < 2; i++) {
+      log.passedOver("slower", SkerryException.of(ErrorCode.PERMISSION_DENIED, "/a\nb"));
+    }
+    assertEquals(List.of("slower: /a?b: Permission denied"), lines);
+  }
+
+  @Test
+  void whatNoProgramIsToldDoesNotHideTheReasonOfAnError() {
+    log.passedOver("slower", SkerryException.of(ErrorCode.SESSION_LOST, "/a"));
+    log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/b"));
+    assertEquals(
+        List.of("slower: /a: Session lost", "failed, answered by EIO: Sync: /b: Session lost"),
+        lines);
+  }
+
+  @Test
+  void anErrorThatGoesOnIsCountedBetweenItsLines() {
+    log.failed(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
+    for (int i = 0; i < 3; i++) {
+      log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/a\nb"));
+    }
+    log.failed(SYNC, SkerryException.of(ErrorCode.LOCK_LOST, "/c"));
+    nanos.addAndGet(FailureLog.PAUSE.toNanos());
+    log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/d"));
+    assertEquals(
+        List.of(
+            "failed, answered by EIO: Sync: /a?b: Session lost",
+            "failed, answered by EIO: Sync: /c: Lock lost",
+            "failed, answered by EIO: Sync: /d: Session lost (2 more since the last such line)"),
+        lines);
+  }
+}

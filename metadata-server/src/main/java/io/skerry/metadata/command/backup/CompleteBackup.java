@@ -1,0 +1,30 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// All of a backup has been read and is somebody's file: what it needs is held until its end.
+public record CompleteBackup(Caller caller, long id, long untilMillis) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    Backup backup =
+        state
+            .get(Backup.key(id))
+            .orElseThrow(
+                () ->
+                    new RejectedException(
+                        ErrorCode.NOT_FOUND,
+                        "Backup " + id + " was released while it was read; take another one"));
+    state.put(backup.completed(untilMillis));
+    MapVersions.bump(state);
+    return Outcome.done(id);
+  }
+}

@@ -1,0 +1,26 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Nothing is held for a backup any more: nobody wants it, or its time is over.
+public record ReleaseBackup(Caller caller, long id) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (state.get(Backup.key(id)).isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.NOT_FOUND, "No backup " + id + " is held; see: skerry backup list");
+    }
+    state.delete(Backup.key(id));
+    MapVersions.bump(state);
+    return Outcome.done(id);
+  }
+}

@@ -1,0 +1,64 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Raises the cluster's format level to what all of its servers support. It never falls again.
+///
+/// @param supported by the principal of each server, as the leader has heard; 0 if it has not
+public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) implements Command {
+  private static final int NAMED_MAX = 8;
+
+  public FinalizeUpgrade {
+    supported = Collections.unmodifiableMap(new TreeMap<>(supported));
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    int newest = supported.values().stream().max(Integer::compare).orElse(0);
+    if (newest <= cluster.formatLevel()) {
+      return Outcome.done();
+    }
+    List<String> behind =
+        servers(state)
+            .filter(server -> supported.getOrDefault(server, 0) < newest)
+            .limit(NAMED_MAX)
+            .toList();
+    if (!behind.isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.NOT_PERMITTED,
+          "Not all servers answer and support format level %d; upgrade, start or remove %s"
+              .formatted(newest, String.join(", ", behind)));
+    }
+    state.put(cluster.withFormatLevel(newest));
+    MapVersions.bump(state);
+    return Outcome.done();
+  }
+
+  /// From the rows: one may have come since the leader looked.
+  private static Stream<String> servers(Overlay state) {
+    return Stream.concat(
+        state.scan(Peer.all(), Integer.MAX_VALUE).stream()
+            .filter(Peer::present)
+            .map(Peer::principal),
+        state.scan(Node.all(), Integer.MAX_VALUE).stream()
+            .filter(node -> node.duty() != Node.Duty.REMOVED)
+            .map(Node::principal));
+  }
+}

@@ -1,0 +1,34 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+
+/// Stops a background job for a while, which ends by itself, or lets it go on.
+///
+/// @param pause from now on; zero: it goes on
+public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) implements Command {
+  private static final Duration LONGEST = Duration.ofDays(7);
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (pause.isNegative() || pause.compareTo(LONGEST) > 0) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "A job can be paused for 7 days at most");
+    }
+    if (pause.isZero()) {
+      state.delete(JobPause.key(job));
+    } else {
+      state.put(new JobPause(job, nowMillis + pause.toMillis()));
+    }
+    return Outcome.done();
+  }
+}

@@ -1,0 +1,76 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.rules.cluster.AccountName;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import java.util.List;
+import java.util.Optional;
+
+/// A node says that it is there. Outcome: its id. The same name and role keep their id.
+public record RegisterNode(
+    String name, Role role, Node.Place place, String address, Node.Space space) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    AccountName.requireAccount(name);
+    Optional<Node> known =
+        state.scan(Node.all(), Integer.MAX_VALUE).stream()
+            .filter(node -> node.name().equals(name))
+            .findFirst();
+    if (known.isPresent() && known.get().role() != role) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS, "Node " + name + " has role " + known.get().role().word());
+    }
+    if (known.isEmpty()) {
+      requireNoServer(state, name);
+      requireSiteOfToken(state);
+    }
+    if (known.filter(node -> node.duty() == Node.Duty.REMOVED).isPresent()) {
+      throw new RejectedException(
+          ErrorCode.ROLE_REFUSED,
+          "Node " + name + " was removed from the cluster; join under another name");
+    }
+    int id = known.isPresent() ? known.get().id() : (int) state.next(Counter.Kind.NODE, 0);
+    Node.Duty duty = known.map(Node::duty).orElse(Node.Duty.SERVING);
+    long away = known.map(Node::awayUntilMillis).orElse(0L);
+    long revoked = known.map(Node::revokedAtMillis).orElse(0L);
+    Node node = new Node(id, name, role, place, address, true, space, duty, away, revoked);
+    if (known.filter(node::equals).isEmpty()) {
+      state.put(node);
+      MapVersions.bump(state);
+    }
+    return Outcome.done((long) id);
+  }
+
+  /// Contents may be bound to sites: where a storage node stands is for an administrator to say.
+  private void requireSiteOfToken(Overlay state) throws RejectedException {
+    List<String> sites =
+        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+            .filter(token -> token.role() == role && token.name().equals(name))
+            .filter(token -> token.use().isPresent())
+            .map(token -> token.place().site())
+            .toList();
+    if (role == Role.STORAGE && !sites.isEmpty() && !sites.contains(place.site())) {
+      throw new RejectedException(
+          ErrorCode.ROLE_REFUSED,
+          "The token of %s was for site %s; set that site, or join with a token for the other one"
+              .formatted(name, sites.getFirst()));
+    }
+  }
+
+  /// `node remove` takes a name, and would hit the wrong one.
+  public static void requireNoServer(Overlay state, String name) throws RejectedException {
+    if (state.get(Peer.key(name)).isPresent()) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS, name + " is the name of a metadata server; choose another");
+    }
+  }
+}

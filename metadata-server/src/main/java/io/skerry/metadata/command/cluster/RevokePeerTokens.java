@@ -1,0 +1,31 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+
+/// Takes back the unused join tokens of a metadata server of the cluster. Its certificates cannot
+/// be revoked: they go with it. Outcome: nothing.
+public record RevokePeerTokens(String name) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    List<Token> unused =
+        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+            .filter(token -> token.role().server() && token.name().equals(name))
+            .filter(token -> token.use().isEmpty())
+            .toList();
+    if (unused.isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.NOT_PERMITTED,
+          ("%s is a metadata server, whose certificate goes with it: skerry node remove %s, and"
+                  + " join a new one")
+              .formatted(name, name));
+    }
+    unused.forEach(token -> state.delete(token.key()));
+    return Outcome.done();
+  }
+}

@@ -1,0 +1,33 @@
+package io.skerry.metadata.command.compaction;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import java.util.Optional;
+
+/// Makes several extents of one that is too long for a worker's memory. No byte moves. Outcome: 1,
+/// or 0 if somebody has changed it meanwhile.
+public record SplitExtent(Extent extent, int bytesMax) implements Command {
+  @Override
+  public Outcome decide(Overlay state) {
+    Optional<Inode> file =
+        state.get(Inode.key(extent.namespace(), extent.inode())).filter(Inode::usable);
+    if (file.isEmpty() || state.get(extent.key()).filter(extent::equals).isEmpty()) {
+      return Outcome.done(0L);
+    }
+    for (int at = 0; at < extent.length(); at += bytesMax) {
+      state.put(
+          new Extent(
+              extent.namespace(),
+              extent.inode(),
+              extent.offset() + at,
+              extent.chunk(),
+              extent.chunkOffset() + at,
+              Math.min(bytesMax, extent.length() - at)));
+    }
+    state.put(file.get().relaid());
+    return Outcome.done(1L);
+  }
+}

@@ -1,0 +1,49 @@
+package io.skerry.metadata.command.erasure;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.replication.AddPlacementGroups;
+import io.skerry.metadata.model.BoundCoding;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Adds stripes that the planner proposed: a placement group for every node. Outcome: their ids.
+///
+/// @param memberships node ids of each stripe
+/// @param bound if present, each group is bound to the site of its node
+public record AddStripes(List<List<Integer>> memberships, Optional<BoundCoding> bound)
+    implements Command {
+  public AddStripes {
+    memberships = memberships.stream().map(List::copyOf).toList();
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (bound.isPresent() && SiteRules.givenUp(state, bound.get().sites())) {
+      return Outcome.done();
+    }
+    List<Long> ids = new ArrayList<>();
+    for (List<Integer> members : memberships) {
+      AddPlacementGroups.requireStorageNodes(state, members);
+      int stripe = 0;
+      for (int node : members) {
+        int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
+        stripe = stripe == 0 ? id : stripe;
+        PlacementGroup group = new PlacementGroup(id, 1, List.of(node)).in(stripe);
+        state.put(bound.map(it -> group.at(SiteRules.siteOf(state, node), it)).orElse(group));
+        ids.add((long) id);
+      }
+    }
+    if (!ids.isEmpty()) {
+      MapVersions.bump(state);
+    }
+    return new Outcome.Done(ids, List.of());
+  }
+}

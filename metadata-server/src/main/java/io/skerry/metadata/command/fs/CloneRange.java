@@ -1,0 +1,67 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Puts a stretch of a file's content in the place of what another file has there, or the same file
+/// elsewhere; both share its chunks until either is changed. Outcome: inode of the target, version.
+///
+/// @param offset of the stretch in the source, where all of it must be
+/// @param targetOffset where it goes; the target grows if it must
+/// @param session that asks; 0: none
+public record CloneRange(
+    long nowNanos,
+    Caller caller,
+    FileTarget source,
+    long offset,
+    long length,
+    FileTarget target,
+    long targetOffset,
+    long session)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (source.namespace() != target.namespace()) {
+      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
+    }
+    PathWalk walk = new PathWalk(state, caller);
+    Inode original = Kinds.requireRegular(walk.resolveToRead(source));
+    Permissions.require(state, caller, original, Permissions.READ);
+    Inode file = Kinds.requireRegular(walk.resolve(target));
+    new WriteRight(caller, target, session).require(state, file);
+    requireRange(original, file);
+    new FileContent(state, file, nowNanos).cut(targetOffset, targetOffset + length);
+    new FileContent(state, original, nowNanos)
+        .share(offset, offset + length, file, targetOffset - offset);
+    Inode written =
+        file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
+            .withContent(Math.max(file.size(), targetOffset + length), nowNanos, nowNanos);
+    state.put(written);
+    return Outcome.done(written.id().value(), written.version());
+  }
+
+  private void requireRange(Inode original, Inode file) throws RejectedException {
+    if (offset < 0 || length <= 0 || length > original.size() - offset) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          "The file has " + original.size() + " bytes, not " + length + " at " + offset);
+    }
+    if (targetOffset < 0 || targetOffset > CommitFile.FILE_BYTES_MAX - length) {
+      throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
+    }
+    if (original.id().equals(file.id()) && Math.abs(targetOffset - offset) < length) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "A stretch cannot be put over a part of itself");
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.inode.Inodes;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.function.Supplier;
+
+/// Makes a directory with everything that another one has, all at once. Files share their content
+/// until either is changed; everything is the caller's, as if he had copied it. Outcome: inode of
+/// the directory, first new file key, and how much it is: files, directories, others, bytes.
+///
+/// @param umask of the caller's process
+/// @param keepTimes whether modification times are those of the originals
+/// @param keys of the namespace, a new one for each file, wrapped
+public record CloneTree(
+    long nowNanos,
+    Caller caller,
+    FileTarget source,
+    FileTarget target,
+    int umask,
+    boolean keepTimes,
+    Supplier<WrappedKey> keys)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (source.namespace() != target.namespace()) {
+      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
+    }
+    PathWalk walk = new PathWalk(state, caller);
+    Inode original = walk.resolve(source);
+    if (!original.directory()) {
+      throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
+    }
+    PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
+    if (walk.isSameOrAbove(original, place.directory())) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "A directory cannot be cloned into itself");
+    }
+    new Inodes(state, nowNanos).requireFree(caller, place);
+    return new TreeCopy(state, this).copy(original, place);
+  }
+}

@@ -1,0 +1,37 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.InodeId;
+import java.util.List;
+
+/// Takes back opens of other people's files, whether or not these are still there. With the last
+/// one of a file the session loses the right to write it. Opens are counted, so this may come after
+/// the session has opened the file again (ADR 0095). Outcome: nothing.
+///
+/// @param inodes one for each open
+public record CloseForWrite(Caller caller, long session, int namespace, List<InodeId> inodes)
+    implements NamespaceCommand {
+  public CloseForWrite {
+    inodes = List.copyOf(inodes);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    ChunkAllocation.requireSession(state, caller, session);
+    for (InodeId inode : inodes) {
+      Allocation handle = Allocation.handle(session, namespace, inode);
+      int opens = state.get(handle.key()).map(Allocation::opens).orElse(0);
+      if (opens == 1) {
+        state.delete(handle.key());
+      } else if (opens > 1) {
+        state.put(handle.withOpens(opens - 1));
+      }
+    }
+    return new Outcome.Done(List.of(), List.of());
+  }
+}

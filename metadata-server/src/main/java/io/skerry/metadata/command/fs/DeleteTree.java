@@ -1,0 +1,126 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.rules.inode.Trash;
+import io.skerry.metadata.rules.inode.TreeInspection;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Detaches a whole tree; it is purged afterwards, or when its time in the trash is over. Outcome:
+/// the inode, its number in the trash or 0.
+///
+/// @param forGood whether it goes past the trash
+/// @param inspected what is known already of a tree that is too large to be inspected here
+public record DeleteTree(
+    long nowNanos,
+    Caller caller,
+    FileTarget target,
+    boolean forGood,
+    Optional<TreeInspection> inspected)
+    implements NamespaceCommand {
+  /// One of a tree that nobody has looked at.
+  public DeleteTree(long nowNanos, Caller caller, FileTarget target, boolean forGood) {
+    this(nowNanos, caller, target, forGood, Optional.empty());
+  }
+
+  /// One that can be brought back if the namespace keeps what is removed.
+  public DeleteTree(long nowNanos, Caller caller, FileTarget target) {
+    this(nowNanos, caller, target, /* forGood= */ false);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Top top = top(state);
+    if (guarded(top.inode())) {
+      TreeInspection known = TreeInspection.of(state, top.inode(), inspected);
+      if (inspected.isPresent()) {
+        known = known.with(justChanged(state, top.inode()));
+      }
+      if (!known.step(state, caller).finished(state)) {
+        throw new RejectedException(ErrorCode.RETRY, "the tree is still being inspected");
+      }
+    }
+    Trash trash = new Trash(state, nowNanos);
+    long number = 0;
+    if (forGood) {
+      trash.removeForGood(top.entry(), top.inode());
+    } else {
+      number = trash.remove(caller, top.entry(), top.inode());
+    }
+    return Outcome.done(top.inode().id().value(), number);
+  }
+
+  /// Takes one more step of the inspection ahead of the command; empty if that can decide as it is.
+  public Optional<Prepared> prepare(StateReader state) {
+    try {
+      Inode top = top(state).inode();
+      if (!guarded(top)) {
+        return Optional.empty();
+      }
+      TreeInspection next = TreeInspection.of(state, top, inspected).step(state, caller);
+      boolean finished = next.finished(state);
+      return finished && inspected.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new Prepared(next, finished));
+    } catch (RejectedException e) {
+      return Optional.empty(); // for the command to say: it may have been made before (P8)
+    }
+  }
+
+  /// What a step has come to.
+  public record Prepared(TreeInspection inspected, boolean finished) {}
+
+  private record Top(Dentry entry, Inode inode) {}
+
+  private Top top(StateReader state) throws RejectedException {
+    PathWalk walk = new PathWalk(state, caller);
+    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Inode child = walk.inode(entry);
+    Permissions.requireRemovable(state, caller, place.directory(), child);
+    if (child.directory() && child.children() > 0) {
+      Permissions.require(state, caller, child, Permissions.WRITE | Permissions.EXECUTE);
+    }
+    return new Top(entry, child);
+  }
+
+  private boolean guarded(Inode top) {
+    return top.directory() && top.children() > 0 && !caller.superuser();
+  }
+
+  /// Directories of the tree that earlier commands of this batch have changed or moved.
+  private List<TreeInspection.Stop> justChanged(Overlay state, Inode top) throws RejectedException {
+    PathWalk walk = new PathWalk(state, caller);
+    Set<RowKey<?>> named = state.uncommitted(Table.DENTRY);
+    List<TreeInspection.Stop> stops = new ArrayList<>();
+    for (RowKey<?> key : state.uncommitted(Table.INODE)) {
+      if (state.get(key).orElse(null) instanceof Inode inode
+          && inode.namespace() == top.namespace()
+          && inode.children() > 0
+          && walk.reachable(inode)
+          && walk.isSameOrAbove(top, inode)) {
+        Name name = new Name(inode.extras().name());
+        boolean moved =
+            named.contains(Dentry.key(top.namespace(), new InodeId(inode.parent()), name));
+        stops.add(new TreeInspection.Stop(inode.id(), Optional.empty(), moved));
+      }
+    }
+    return stops;
+  }
+}

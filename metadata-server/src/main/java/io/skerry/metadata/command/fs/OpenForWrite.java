@@ -1,0 +1,53 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+
+/// Opens an existing regular file for writing. Outcome: inode, file key id, 1 if {@link
+/// CloseForWrite} is to take this open back and otherwise 0; chunks.
+///
+/// @param wrappedKey used if the file has no key yet, or one that was destroyed or that others know
+public record OpenForWrite(
+    long nowNanos, Caller caller, FileTarget target, WrappedKey wrappedKey, ChunkDemand demand)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
+    new WriteRight(caller, target, demand.session()).require(state, file);
+    ChunkAllocation allocation = new ChunkAllocation(state, caller);
+    boolean counted = !Permissions.ownerOrSuperuser(caller, file);
+    if (counted) {
+      allocation.hold(demand.session(), file);
+    }
+    long key = file.fileKey();
+    boolean held = state.holds().held(file.namespace(), file.id());
+    if (key != 0 && FileKeys.spent(state, file, held)) {
+      FileContent.forgetFile(state, file.namespace(), key);
+      key = 0;
+    }
+    if (key == 0) {
+      key = state.next(Counter.Kind.FILE_KEY, file.namespace());
+      FileKeys.add(state, file.namespace(), key, wrappedKey);
+      state.put(file.withFileKey(key));
+    }
+    state.whenMerged(() -> state.holds().opened(file.namespace(), file.id(), demand.session()));
+    List<ChunkId> chunks = allocation.allocate(file.namespace(), demand);
+    return new Outcome.Done(List.of(file.id().value(), key, counted ? 1L : 0L), chunks);
+  }
+}

@@ -1,0 +1,60 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Takes bytes out of the middle of a file; they read as zeros from then on and its size stays.
+/// Outcome: inode, version.
+///
+/// @param session that asks; 0: none
+/// @param extend whether a file that ends before the hole does grows to its end. Then the hole may
+///   be empty: a file is extended without the danger of cutting off what others have added
+public record PunchHole(
+    long nowNanos,
+    Caller caller,
+    FileTarget target,
+    long offset,
+    long length,
+    long session,
+    boolean extend)
+    implements NamespaceCommand {
+  public PunchHole(long nowNanos, Caller caller, FileTarget target, long offset, long length) {
+    this(nowNanos, caller, target, offset, length, 0, /* extend= */ false);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (offset < 0 || length < (extend ? 0 : 1)) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "No hole of " + length + " bytes at " + offset);
+    }
+    if (extend && length > CommitFile.FILE_BYTES_MAX - offset) {
+      throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
+    }
+    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
+    new WriteRight(caller, target, session).require(state, file);
+    long size = extend ? Math.max(file.size(), offset + length) : file.size();
+    if (length == 0 && size == file.size()) {
+      return Outcome.done(file.id().value(), file.version());
+    }
+    long end = length > file.size() - offset ? file.size() : offset + length;
+    if (offset < end) {
+      new FileContent(state, file, nowNanos).cut(offset, end);
+    }
+    Inode punched =
+        file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
+            .withContent(size, nowNanos, nowNanos);
+    state.put(punched);
+    return Outcome.done(punched.id().value(), punched.version());
+  }
+}

@@ -1,0 +1,57 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.chunk.GarbageRows;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+
+/// A session that goes on gives up chunks and file keys, as its end would (ADR 0126). What it has
+/// committed is no allocation any more, and so is passed over like what it never had. Outcome:
+/// nothing.
+public record ReleaseAllocations(
+    long nowMillis,
+    Caller caller,
+    long session,
+    int namespace,
+    List<ChunkId> chunks,
+    List<Long> keys)
+    implements NamespaceCommand {
+  public ReleaseAllocations {
+    chunks = List.copyOf(chunks);
+    keys = List.copyOf(keys);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    ChunkAllocation.requireSession(state, caller, session);
+    for (ChunkId chunk : chunks) {
+      state
+          .get(Allocation.key(session, chunk))
+          .filter(row -> row.isChunk() && row.namespace() == namespace)
+          .ifPresent(row -> release(state, row, nowMillis));
+    }
+    for (long key : keys) {
+      state
+          .get(Allocation.fileKey(session, namespace, key).key())
+          .ifPresent(row -> release(state, row, nowMillis));
+    }
+    return new Outcome.Done(List.of(), List.of());
+  }
+
+  /// Changes two rows at most.
+  public static void release(Overlay state, Allocation allocation, long nowMillis) {
+    state.delete(allocation.key());
+    if (allocation.isFileKey()) {
+      FileContent.forgetFile(state, allocation.namespace(), allocation.chunk().low());
+    } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
+      GarbageRows.discard(state, allocation, nowMillis);
+    }
+  }
+}

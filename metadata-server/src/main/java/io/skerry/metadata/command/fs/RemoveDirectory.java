@@ -1,0 +1,33 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.inode.Trash;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Removes an empty directory. Outcome: the inode, its number in the trash or 0.
+public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    PathWalk walk = new PathWalk(state, caller);
+    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Inode child = walk.inode(entry);
+    Permissions.requireRemovable(state, caller, place.directory(), child);
+    Kinds.requireDirectory(child);
+    if (child.children() > 0) {
+      throw new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);
+    }
+    long number = new Trash(state, nowNanos).remove(caller, entry, child);
+    return Outcome.done(child.id().value(), number);
+  }
+}

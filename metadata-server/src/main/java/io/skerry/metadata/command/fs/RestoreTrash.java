@@ -1,0 +1,79 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.rules.inode.Inodes;
+import io.skerry.metadata.rules.inode.Trash;
+import io.skerry.metadata.rules.inode.TrashRights;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+import java.util.Optional;
+
+/// Gives something in the trash a name again, with all below it. Outcome: the inode.
+///
+/// @param number of the {@link Trashed}
+/// @param target the new name; empty: the one that it had
+public record RestoreTrash(
+    long nowNanos, Caller caller, int namespace, long number, Optional<FileTarget> target)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    TrashRights rights = new TrashRights(state, caller, namespace);
+    Trashed row =
+        state
+            .get(Trashed.key(namespace, number))
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, gone()));
+    Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
+    if (!rights.decides(row, inode)) {
+      throw new RejectedException(ErrorCode.NOT_FOUND, gone());
+    }
+    PathWalk walk = new PathWalk(state, caller);
+    PathWalk.Place place = place(rights, walk, row);
+    new Inodes(state, nowNanos).requireFree(caller, place);
+    Inode directory = place.directory();
+    boolean elsewhere = !directory.id().equals(row.parent());
+    if (inode.directory() && elsewhere) {
+      Permissions.require(state, caller, inode, Permissions.WRITE); // its ".." changes
+    }
+    Inode named = inode.withLinks(row.links()).touched(nowNanos);
+    if (inode.directory()) {
+      walk.isSameOrAbove(inode, directory); // refuses what would lie too deep
+      named = (elsewhere ? Trash.marked(state, named) : named).withParent(directory.id());
+    }
+    state.delete(row.key());
+    state.put(named);
+    new Entries(state, nowNanos).add(directory, place.name(), named);
+    return Outcome.done(inode.id().value());
+  }
+
+  private PathWalk.Place place(TrashRights rights, PathWalk walk, Trashed row)
+      throws RejectedException {
+    if (target.isPresent()) {
+      if (target.get().namespace() != namespace) {
+        throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
+      }
+      return walk.place(target.get(), ErrorCode.ALREADY_EXISTS);
+    }
+    if (rights.way(row).filter(TrashRights.Way::inPlace).isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.NOT_FOUND,
+          "The directory of \""
+              + row.name()
+              + "\" was removed, too: restore that, or say where to");
+    }
+    return walk.place(
+        new FileTarget(namespace, row.parent(), List.of(row.name())), ErrorCode.ALREADY_EXISTS);
+  }
+
+  private String gone() {
+    return "Nothing that you may restore has number " + number + " in the trash";
+  }
+}

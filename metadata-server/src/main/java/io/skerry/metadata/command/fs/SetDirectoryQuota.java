@@ -1,0 +1,68 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DirectoryQuota;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.quota.QuotaTrees;
+import io.skerry.metadata.rules.quota.RecountWalk;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.Optional;
+
+/// Limits what a directory may hold with all below it. One that holds more keeps what it has; one
+/// whose limits are taken away goes on being counted. Outcome: its inode.
+///
+/// @param limits 0 for none
+public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Quota limits)
+    implements NamespaceCommand {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (limits.bytes() < 0 || limits.inodes() < 0) {
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota is not negative");
+    }
+    Inode inode = Kinds.requireDirectory(new PathWalk(state, caller).resolve(directory));
+    if (inode.id().equals(InodeId.ROOT)) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          "A namespace has a quota of its own: skerry namespace set NAME quota-bytes=SIZE");
+    }
+    Optional<DirectoryQuota> known = state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
+    if (known.isPresent()) {
+      state.put(known.get().withLimits(limits));
+    } else if (!limits.equals(Namespace.Quota.NONE)) {
+      long outer = inode.extras().quota();
+      state.put(new DirectoryQuota(inode.namespace(), inode.id(), outer, limits, 0, 0));
+      state.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
+      count(state, inode);
+    }
+    return Outcome.done(inode.id().value());
+  }
+
+  private static void count(Overlay state, Inode top) throws RejectedException {
+    long quota = top.id().value();
+    RecountWalk walk = new RecountWalk(state, quota, QuotaTrees.COUNTED_MAX);
+    if (walk.count(top, quota)) {
+      if (walk.namesElsewhere()) {
+        throw new RejectedException(
+            ErrorCode.CROSS_NAMESPACE, "A file in it has a name outside, too: copy that one");
+      }
+      return;
+    }
+    if (RecountWalk.scannedDirectory(state, top.namespace()) != 0) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Another large directory of this namespace is being counted for its quota; try later");
+    }
+    state.put(new Counter(Counter.Kind.RECOUNTED, top.namespace(), quota));
+  }
+}

@@ -1,0 +1,48 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.inode.Trash;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.Optional;
+
+/// Removes the name of a file or symbolic link. Outcome: the inode, its number in the trash or 0.
+///
+/// @param only what the name must stand for, and nobody else be writing to; empty: whatever it does
+public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<Content> only)
+    implements NamespaceCommand {
+  /// A content that a file had.
+  public record Content(InodeId inode, long version) {}
+
+  public Unlink(long nowNanos, Caller caller, FileTarget target) {
+    this(nowNanos, caller, target, Optional.empty());
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    PathWalk walk = new PathWalk(state, caller);
+    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Inode child = walk.inode(entry);
+    Permissions.requireRemovable(state, caller, place.directory(), child);
+    if (child.directory()) {
+      throw new RejectedException(ErrorCode.IS_A_DIRECTORY);
+    }
+    if (only.filter(it -> !it.equals(new Content(child.id(), child.version()))).isPresent()) {
+      throw new RejectedException(ErrorCode.VERSION_CONFLICT);
+    }
+    if (only.isPresent() && state.holds().shared(child.namespace(), child.id())) {
+      throw new RejectedException(ErrorCode.VERSION_CONFLICT, "Somebody else has opened it");
+    }
+    long number = new Trash(state, nowNanos).remove(caller, entry, child);
+    return Outcome.done(child.id().value(), number);
+  }
+}

@@ -1,0 +1,29 @@
+package io.skerry.metadata.command.gc;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+
+/// Drops the oldest events of a namespace's change feed, as one range. Who has not read them has
+/// lost its place. Outcome: the number of the last event that is gone.
+///
+/// @param through number of the last event to drop
+public record TrimFeed(int namespace, long through) implements Command {
+  @Override
+  public Outcome decide(Overlay state) {
+    long trimmed = last(state, Counter.Kind.FEED_TRIMMED);
+    long end = Math.min(through, last(state, Counter.Kind.FEED));
+    if (end <= trimmed) {
+      return Outcome.done(trimmed);
+    }
+    state.deleteRange(FeedBatch.key(namespace, trimmed), FeedBatch.key(namespace, end + 1));
+    state.put(new Counter(Counter.Kind.FEED_TRIMMED, namespace, end));
+    return Outcome.done(end);
+  }
+
+  private long last(Overlay state, Counter.Kind kind) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  }
+}

@@ -1,0 +1,41 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.RevokedToken;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+
+/// What several commands do with access tokens.
+public final class AccessTokens {
+  /// No certificate that a token is exchanged for lives longer.
+  public static final Duration CERTIFICATE_LIFE_MAX = Duration.ofHours(1);
+
+  /// Clocks of servers differ, and certificates end by the whole second.
+  private static final Duration REMEMBERED = CERTIFICATE_LIFE_MAX.plusMinutes(10);
+
+  private static final int SWEPT_MAX = 100;
+
+  private AccessTokens() {}
+
+  static void requireOwn(Caller caller, int uid) throws RejectedException {
+    if (caller.uid() != uid && !caller.superuser()) {
+      throw new RejectedException(
+          ErrorCode.NOT_PERMITTED, caller.principal() + " has no say over tokens of others");
+    }
+  }
+
+  /// Takes a token back, and forgets those whose certificates have ended long ago.
+  static void revoke(Overlay state, AccessToken token, long nowMillis) {
+    state.delete(token.key());
+    for (RevokedToken old : state.scan(RevokedToken.all(), SWEPT_MAX)) {
+      if (old.atMillis() + REMEMBERED.toMillis() > nowMillis) {
+        break;
+      }
+      state.delete(old.key());
+    }
+    state.put(new RevokedToken(nowMillis, token.id()));
+  }
+}

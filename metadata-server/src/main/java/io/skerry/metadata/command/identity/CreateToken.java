@@ -1,0 +1,76 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.cluster.RegisterNode;
+import io.skerry.metadata.command.cluster.RevokeNewcomer;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.cluster.AccountName;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import java.util.List;
+import java.util.Optional;
+
+/// Registers a join token by the SHA-256 of its secret.
+@SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
+public record CreateToken(
+    Caller caller, byte[] hash, Role role, String name, Node.Place place, long expiresAtMillis)
+    implements Command {
+  private static final int HASH_BYTES = 32;
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    AccountName.requireAccount(name);
+    if (hash.length != HASH_BYTES) {
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The hash of a token has 32 bytes");
+    }
+    if (role == Role.METADATA
+        && state.get(Peer.key(name)).filter(peer -> !peer.present()).isPresent()) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS,
+          "Metadata server " + name + " was removed; its name is not used again");
+    }
+    if (role.server()) {
+      requireOneRole(state);
+    }
+    if (!role.server() && state.get(User.key(name)).isEmpty()) {
+      throw new RejectedException(ErrorCode.NOT_FOUND, "No user " + name);
+    }
+    state.put(new Token(hash, role, name, place, expiresAtMillis, Optional.empty()));
+    return Outcome.done();
+  }
+
+  /// Of two servers with one name only one could report, and its row would hide the certificate of
+  /// the other from `health` and `node revoke`.
+  private void requireOneRole(Overlay state) throws RejectedException {
+    Optional<Node> node =
+        state.scan(Node.all(), Integer.MAX_VALUE).stream()
+            .filter(it -> it.name().equals(name))
+            .findFirst();
+    if (node.filter(it -> it.role() != role).isPresent()) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS, "Another node of the cluster has the name " + name);
+    }
+    if (node.isEmpty() && role != Role.METADATA) {
+      RegisterNode.requireNoServer(state, name);
+    }
+    List<Token> others =
+        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+            .filter(token -> token.name().equals(name) && token.role() != role)
+            .toList();
+    if (!RevokeNewcomer.among(state, others).isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.ALREADY_EXISTS,
+          "%s has a token for another role; choose another name, or: skerry node revoke %s"
+              .formatted(name, name));
+    }
+  }
+}

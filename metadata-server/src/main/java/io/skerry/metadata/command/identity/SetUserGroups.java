@@ -1,0 +1,48 @@
+package io.skerry.metadata.command.identity;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// Says which groups a user is in beside the primary one. Data groups have nothing to adopt: every
+/// call finds its caller's groups in group 0. Outcome: nothing.
+///
+/// @param groups names, instead of those before
+public record SetUserGroups(Caller caller, String name, List<String> groups) implements Command {
+  public SetUserGroups {
+    groups = List.copyOf(groups);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    User user =
+        state
+            .get(User.key(name))
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No user " + name));
+    state.put(user.inGroups(numbers(state, groups)));
+    return Outcome.done();
+  }
+
+  /// Of each group once.
+  static List<Integer> numbers(Overlay state, List<String> groups) throws RejectedException {
+    List<Integer> numbers = new ArrayList<>();
+    for (String group : new LinkedHashSet<>(groups)) {
+      UserGroup row =
+          state
+              .get(UserGroup.key(group))
+              .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No group " + group));
+      numbers.add(row.gid());
+    }
+    return numbers;
+  }
+}

@@ -1,0 +1,36 @@
+package io.skerry.metadata.command.keys;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Destroys every version of a namespace's key: no byte of its files can be read any more. Names
+/// stay until somebody removes them. Outcome: the namespace's id.
+///
+/// @param confirmation the name again, said on purpose
+public record EraseNamespaceKeys(Caller caller, String name, String confirmation)
+    implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    Namespace namespace = Namespaces.named(state, name);
+    if (!confirmation.equals(name)) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "Erasing " + name + " must be confirmed by its name");
+    }
+    for (FormerKey key : state.scan(FormerKey.of(namespace.id()), Integer.MAX_VALUE)) {
+      state.put(new FormerKey(key.namespace(), key.version(), new byte[0]));
+    }
+    state.put(namespace.withKey(new byte[0], namespace.keyVersion()));
+    MapVersions.bump(state);
+    return Outcome.done((long) namespace.id());
+  }
+}

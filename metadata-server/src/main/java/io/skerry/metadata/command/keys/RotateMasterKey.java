@@ -1,0 +1,76 @@
+package io.skerry.metadata.command.keys;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.MasterKeys;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Puts everything that the master key wraps under another one, in one step: there is no moment in
+/// which both are needed. Outcome: the version of the new one.
+///
+/// @param to the new master key
+/// @param secrets all that group 0 has
+public record RotateMasterKey(Caller caller, MasterKeyUse to, List<Rewrapped> secrets)
+    implements Command {
+  /// The same secret under the old and the new key.
+  @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
+  public record Rewrapped(byte[] before, byte[] after) {}
+
+  public RotateMasterKey {
+    secrets = List.copyOf(secrets);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (to.version() != MasterKeys.version(state) + 1) {
+      throw retry();
+    }
+    SortedMap<byte[], byte[]> anew = new TreeMap<>(Arrays::compare);
+    secrets.forEach(secret -> anew.put(secret.before(), secret.after()));
+    for (Secret.Kind kind : List.of(Secret.Kind.AUTHORITY_KEY, Secret.Kind.MAC)) {
+      for (Secret row : state.scan(Secret.of(kind), Integer.MAX_VALUE)) {
+        state.put(new Secret(kind, row.version(), after(anew, row.wrapped())));
+      }
+    }
+    for (Namespace row : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
+      if (!row.erased()) {
+        state.put(row.withKey(after(anew, row.wrappedKey()), row.keyVersion()));
+      }
+    }
+    for (FormerKey row : state.scan(FormerKey.all(), Integer.MAX_VALUE)) {
+      if (!row.destroyed()) {
+        state.put(new FormerKey(row.namespace(), row.version(), after(anew, row.wrapped())));
+      }
+    }
+    state.put(to);
+    MapVersions.bump(state);
+    return Outcome.done((long) to.version());
+  }
+
+  private static byte[] after(SortedMap<byte[], byte[]> anew, byte[] before)
+      throws RejectedException {
+    byte[] after = anew.get(before);
+    if (after == null) {
+      throw retry(); // a key that has come since they were wrapped
+    }
+    return after;
+  }
+
+  private static RejectedException retry() {
+    return new RejectedException(ErrorCode.RETRY, "Keys have changed meanwhile");
+  }
+}

@@ -1,0 +1,45 @@
+package io.skerry.metadata.command.keys;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.MasterKeys;
+import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// Gives a namespace another key. The one before stays until every file key is wrapped anew.
+/// Outcome: the namespace's id.
+///
+/// @param fresh the new key, wrapped by the master key
+public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) implements Command {
+  /// Whoever rotates faster than file keys are wrapped anew has to wait.
+  static final int FORMER_MAX = 8;
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    MasterKeys.require(state, fresh);
+    Namespace namespace = Namespaces.named(state, name);
+    long former =
+        state.scan(FormerKey.of(namespace.id()), Integer.MAX_VALUE).stream()
+            .filter(key -> !key.destroyed())
+            .count();
+    if (former >= FORMER_MAX) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT,
+          "File keys are still under " + former + " former versions; wait for: skerry key list");
+    }
+    int version = namespace.keyVersion();
+    state.put(new FormerKey(namespace.id(), version, namespace.wrappedKey()));
+    state.put(namespace.withKey(fresh.bytes(), version + 1));
+    MapVersions.bump(state);
+    return Outcome.done((long) namespace.id());
+  }
+}

@@ -1,0 +1,165 @@
+package io.skerry.metadata.command.policy;
+
+import io.skerry.metadata.model.BoundCoding;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.SiteCopies;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+
+/// The part of [UpdateNamespace] that changes replicas, the write quorum and sites. It updates the
+/// placement groups; repair then copies or moves the data. Namespaces share placement groups, so
+/// the caller must name every namespace that is affected.
+final class ReplicationChange {
+  private final Overlay state;
+  private final List<Namespace> namespaces;
+  private final NamespaceUpdate update;
+
+  ReplicationChange(Overlay state, List<Namespace> namespaces, NamespaceUpdate update) {
+    this.state = state;
+    this.namespaces = namespaces;
+    this.update = update;
+  }
+
+  /// Writes the placement groups and returns the updated namespaces, which the caller must write.
+  List<Namespace> apply() throws RejectedException {
+    List<Namespace> updated = new ArrayList<>();
+    for (Namespace namespace : namespaces) {
+      updated.add(patched(namespace));
+    }
+    Optional<SiteCopies> sites = update.sites();
+    if (sites.isPresent()
+        && namespaces.stream().anyMatch(it -> !it.policy().sites().equals(sites.get()))) {
+      moveTo(sites.get());
+    } else if (update.replicas().isPresent()) {
+      growGroups(update.replicas().get());
+    }
+    return updated;
+  }
+
+  private Namespace patched(Namespace namespace) throws RejectedException {
+    Namespace.Policy policy = namespace.policy();
+    SiteCopies sites = update.sites().orElse(policy.sites());
+    if (sites.anywhere() != policy.sites().anywhere()) {
+      throw invalid(
+          ("Namespace %s has sites=%s, and a site constraint cannot be added or removed; copy the"
+                  + " data to a new namespace")
+              .formatted(namespace.name(), policy.sites()));
+    }
+    int replicas = replicas(namespace, sites);
+    boolean raised = sites.anywhere() && replicas > policy.copies();
+    int defaultQuorum =
+        Math.max(policy.minCopies(), raised ? CreateNamespace.MIN_COPIES_DEFAULT : 1);
+    int quorum = update.minReplicas().orElse(defaultQuorum);
+    if (quorum < 1 || quorum > replicas) {
+      throw invalid(
+          "A write cannot wait for %d of %d replicas; adjust min-replicas"
+              .formatted(quorum, replicas));
+    }
+    if (raised || quorum > policy.minCopies()) {
+      requireRunningNodes(raised ? replicas : quorum);
+    }
+    return sites.anywhere()
+        ? namespace.withReplicas(replicas, quorum)
+        : namespace.withSites(sites, quorum);
+  }
+
+  private int replicas(Namespace namespace, SiteCopies sites) throws RejectedException {
+    int implied = sites.anywhere() ? namespace.policy().copies() : sites.ofCopies().size();
+    int replicas = update.replicas().orElse(implied);
+    if (replicas < 1 || replicas > CreateNamespace.COPIES_MAX) {
+      throw invalid("The replica count must be 1 to " + CreateNamespace.COPIES_MAX);
+    }
+    if (!sites.anywhere() && replicas != implied) {
+      throw invalid(
+          "The site constraint %s determines the replica count of namespace %s; set sites instead"
+              .formatted(sites, namespace.name()));
+    }
+    if (replicas < implied) {
+      throw invalid(
+          "Namespace %s has %d replicas; the count cannot be lowered"
+              .formatted(namespace.name(), implied));
+    }
+    return replicas;
+  }
+
+  private void requireRunningNodes(int replicas) throws RejectedException {
+    long up = state.clusterMap().nodes().stream().filter(it -> it.takesData() && it.up()).count();
+    if (up < replicas) {
+      throw invalid(
+          "%d replicas need %d running storage nodes, but the cluster has %d; add nodes first"
+              .formatted(replicas, replicas, up));
+    }
+  }
+
+  private void growGroups(int replicas) throws RejectedException {
+    int lowest = namespaces.stream().mapToInt(it -> it.policy().copies()).min().orElseThrow();
+    // A chunk may be in a group larger than its policy asks for (see Placement), so every group
+    // between the old and the new count must grow.
+    IntPredicate grows = count -> count >= lowest && count < replicas;
+    List<Namespace> affected =
+        SiteRules.boundTo(state, SiteCopies.ANYWHERE).stream()
+            .filter(it -> grows.test(it.policy().copies()))
+            .toList();
+    if (!namespaces.containsAll(affected)) {
+      throw invalid(
+          "These namespaces share placement groups and must be raised together: "
+              + names(affected));
+    }
+    for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+      if (!group.striped() && group.sites().anywhere() && grows.test(group.copies())) {
+        state.put(group.withReplicas(replicas));
+      }
+    }
+  }
+
+  private void moveTo(SiteCopies sites) throws RejectedException {
+    SiteCopies before = namespaces.getFirst().policy().sites();
+    List<Namespace> affected = SiteRules.boundTo(state, before);
+    if (!affected.containsAll(namespaces) || !namespaces.containsAll(affected)) {
+      throw invalid(
+          "Namespaces at %s move together; name exactly these: %s"
+              .formatted(before, names(affected)));
+    }
+    SiteRules.requireNodes(state, sites, "replica");
+    if (!SiteRules.boundTo(state, sites).isEmpty()) {
+      throw invalid("Another namespace has sites=" + sites + "; placement groups cannot be merged");
+    }
+    moveGroups(before, sites);
+  }
+
+  private void moveGroups(SiteCopies before, SiteCopies sites) throws RejectedException {
+    List<PlacementGroup> groups =
+        state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
+            .filter(group -> group.sitesOfContents().equals(before))
+            .toList();
+    for (BoundCoding old :
+        groups.stream().flatMap(group -> group.bound().stream()).distinct().toList()) {
+      SiteRules.requireNodes(state, new BoundCoding(old.coding(), sites).shares(), "fragment");
+    }
+    groups.stream()
+        .filter(group -> !group.striped())
+        .forEach(group -> state.put(group.movedTo(sites)));
+    for (List<PlacementGroup> stripe : Stripes.of(groups)) {
+      BoundCoding next = new BoundCoding(stripe.getFirst().bound().orElseThrow().coding(), sites);
+      Stripes.movedTo(stripe, next, node -> SiteRules.siteOf(state, node)).forEach(state::put);
+    }
+  }
+
+  private static String names(List<Namespace> list) {
+    return list.stream().map(Namespace::name).collect(Collectors.joining(","));
+  }
+
+  private static RejectedException invalid(String reason) {
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
+  }
+}

@@ -1,0 +1,179 @@
+package io.skerry.metadata.command.policy;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Namespace.CodingRule;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.MetadataGroups;
+import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Changes settings of one or more namespaces atomically. Rules that span several settings are
+/// checked against the new values. Outcome: the id of the first namespace.
+///
+/// @param names the namespaces; a change of replicas or sites must name all that share their
+///   placement groups
+/// @param liveness the metadata servers that are running; used only to validate voters
+public record UpdateNamespace(
+    Caller caller, List<String> names, NamespaceUpdate update, Electorate liveness)
+    implements Command {
+  static final long TRASH_SECONDS_MAX = 10L * 365 * 86_400;
+
+  /// Larger inline files would delay other entries in the Raft log.
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  /// A smaller group cannot survive the loss of a voter.
+  private static final int VOTERS_MIN = 3;
+
+  public UpdateNamespace {
+    names = names.stream().distinct().toList();
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (names.isEmpty()) {
+      throw invalid("Specify a namespace");
+    }
+    List<Namespace> namespaces = new ArrayList<>();
+    for (String name : names) {
+      namespaces.add(Namespaces.named(state, name));
+    }
+    for (Namespace namespace : new ReplicationChange(state, namespaces, update).apply()) {
+      if (update.voters().isPresent()) {
+        setVoters(state, namespace, update.voters().get());
+      }
+      if (!update.leaderSite().orElse("").isEmpty()) {
+        requireVoterAt(state, namespace, update.leaderSite().orElseThrow());
+      }
+      Namespace updated = patched(namespace);
+      SiteRules.requireKept(state, updated.policy());
+      state.put(updated);
+    }
+    MapVersions.bump(state);
+    return Outcome.done((long) namespaces.getFirst().id());
+  }
+
+  private Namespace patched(Namespace namespace) throws RejectedException {
+    long bytes = update.quotaBytes().orElse(namespace.quota().bytes());
+    long inodes = update.quotaInodes().orElse(namespace.quota().inodes());
+    if (bytes < 0 || inodes < 0) {
+      throw invalid("A quota must not be negative");
+    }
+    long trash = update.trash().map(Duration::toSeconds).orElse(namespace.trashSeconds());
+    if (trash < 0 || trash > TRASH_SECONDS_MAX) {
+      throw invalid("The trash retention must be between zero and ten years");
+    }
+    Namespace.Policy policy = namespace.policy();
+    return namespace
+        .withQuota(new Namespace.Quota(bytes, inodes))
+        .withTrashSeconds(trash)
+        .withInlineBytes(
+            validInlineThreshold(update.inlineThreshold().orElse(policy.inlineBytes())))
+        .withCompression(update.compression().orElse(policy.compression()))
+        .withCoding(erasureCoding(policy))
+        .withHomeSite(update.leaderSite().orElse(namespace.homeSite()));
+  }
+
+  static int validInlineThreshold(int bytes) throws RejectedException {
+    if (bytes < 0 || bytes > INLINE_BYTES_MAX) {
+      throw invalid("inline-threshold must be 0 to " + INLINE_BYTES_MAX + " bytes");
+    }
+    return bytes;
+  }
+
+  private Optional<CodingRule> erasureCoding(Namespace.Policy policy) throws RejectedException {
+    Optional<CodingRule> current =
+        update.disableErasureCoding() ? Optional.empty() : policy.coding();
+    long defaultAge = NamespaceUpdate.DEFAULT_ERASURE_CODING_AFTER.toSeconds();
+    long currentAge = current.map(CodingRule::afterSeconds).orElse(defaultAge);
+    long age = update.erasureCodingAfter().map(Duration::toSeconds).orElse(currentAge);
+    if (age < 0) {
+      throw invalid("erasure-coding-after must not be negative");
+    }
+    Optional<Coding> scheme = update.erasureCoding().or(() -> current.map(CodingRule::coding));
+    if (scheme.isEmpty() && age != defaultAge) {
+      throw invalid("erasure-coding-after requires erasure coding; also set erasure-coding=rs-K-M");
+    }
+    if (update.erasureCoding().isPresent()) {
+      requireEncodable(policy, update.erasureCoding().get());
+    }
+    return scheme.map(it -> new CodingRule(it, age));
+  }
+
+  private static void requireEncodable(Namespace.Policy policy, Coding scheme)
+      throws RejectedException {
+    if (!scheme.suits(policy.chunkBytes(), policy.blockBytes())) {
+      throw invalid(
+          ("Chunks of %d bytes in blocks of %d cannot be erasure-coded: %s needs chunks of at"
+                  + " least %d bytes and %d blocks, and blocks below 1 MiB")
+              .formatted(
+                  policy.chunkBytes(),
+                  policy.blockBytes(),
+                  scheme,
+                  Coding.CHUNK_BYTES_MIN,
+                  scheme.data()));
+    }
+  }
+
+  /// Records the desired voters. The group's leader then changes its membership one at a time.
+  private void setVoters(Overlay state, Namespace namespace, List<String> servers)
+      throws RejectedException {
+    List<String> voters = servers.stream().distinct().sorted().toList();
+    if (!voters.isEmpty()
+        && (voters.size() < VOTERS_MIN || voters.size() > Electorate.VOTERS_MAX)) {
+      throw invalid(
+          "voters must name %d to %d different metadata servers"
+              .formatted(VOTERS_MIN, Electorate.VOTERS_MAX));
+    }
+    for (String voter : voters) {
+      if (!Electorate.require(state, voter).wanted() || !liveness.up().contains(voter)) {
+        throw new RejectedException(
+            ErrorCode.NOT_PERMITTED, "Metadata server " + voter + " is down or being removed");
+      }
+    }
+    MetadataGroup group = MetadataGroups.of(state, namespace);
+    if (!voters.equals(group.voters())) {
+      state.put(new MetadataGroup(group.number(), group.founders(), voters));
+    }
+  }
+
+  private static void requireVoterAt(Overlay state, Namespace namespace, String site)
+      throws RejectedException {
+    List<Peer> voters =
+        state.scan(Peer.all(), Integer.MAX_VALUE).stream()
+            .filter(MetadataGroups.of(state, namespace)::votes)
+            .toList();
+    if (voters.stream().noneMatch(peer -> peer.place().site().equals(site))) {
+      List<String> sites = voters.stream().map(UpdateNamespace::siteOf).distinct().toList();
+      throw invalid(
+          "Site %s has no voting metadata server; voters are at: %s"
+              .formatted(site, String.join(", ", sites)));
+    }
+  }
+
+  /// The site of an initial member is unknown until its first heartbeat.
+  private static String siteOf(Peer peer) {
+    String site = peer.place().site();
+    return site.isEmpty() ? "unknown (" + peer.name() + " has not reported yet)" : site;
+  }
+
+  private static RejectedException invalid(String reason) {
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
+  }
+}

@@ -1,0 +1,79 @@
+package io.skerry.metadata.command.replication;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteCopies;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Adds replica sets that the planner proposed. Outcome: ids of the new placement groups.
+///
+/// @param memberships node ids of each
+/// @param sites that they are bound to
+public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sites)
+    implements Command {
+  public AddPlacementGroups {
+    memberships = memberships.stream().map(List::copyOf).toList();
+  }
+
+  /// Of nodes at any sites.
+  public AddPlacementGroups(List<List<Integer>> memberships) {
+    this(memberships, SiteCopies.ANYWHERE);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (SiteRules.givenUp(state, sites)) {
+      return Outcome.done();
+    }
+    List<Long> ids = new ArrayList<>();
+    for (List<Integer> members : memberships) {
+      requireStorageNodes(state, members);
+      if (obsolete(state, members.size())) {
+        continue;
+      }
+      int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
+      state.put(new PlacementGroup(id, 1, members).at(sites));
+      ids.add((long) id);
+    }
+    if (!ids.isEmpty()) {
+      MapVersions.bump(state);
+    }
+    return new Outcome.Done(ids, List.of());
+  }
+
+  /// Whether groups of this size were planned just before [UpdateNamespace] made them unnecessary.
+  private boolean obsolete(Overlay state, int size) {
+    List<Namespace> users = SiteRules.boundTo(state, sites);
+    return size < CreateNamespace.COPIES_DEFAULT
+        && !users.isEmpty()
+        && users.stream().allMatch(namespace -> namespace.policy().copies() > size);
+  }
+
+  public static void requireStorageNodes(Overlay state, List<Integer> members)
+      throws RejectedException {
+    boolean fit =
+        !members.isEmpty()
+            && new TreeSet<>(members).size() == members.size()
+            && members.stream().allMatch(node -> isStorageNode(state, node));
+    if (!fit) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, members + " are not different storage nodes");
+    }
+  }
+
+  private static boolean isStorageNode(Overlay state, int node) {
+    return state.get(Node.key(node)).filter(Node::takesData).isPresent();
+  }
+}

@@ -1,0 +1,244 @@
+package io.skerry.metadata.fsck;
+
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DirectoryQuota;
+import io.skerry.metadata.model.ExtendedAttribute;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.rules.inode.ExtendedAttributes;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.List;
+import java.util.Optional;
+
+/// The tree: every entry names an inode that knows it, and directories count what is in them.
+final class NameChecks {
+  private static final byte[] ALL = new byte[0];
+  private static final int LARGE_ROWS = 64;
+
+  /// What an attribute counts for besides its name and value.
+
+  private final Sight sight;
+
+  private final Ledger ledger;
+
+  /// The directory whose entries come now, how many they were, and how many of them directories.
+  private Optional<Dentry> entry = Optional.empty();
+
+  private long entries;
+  private int directories;
+
+  /// The same of attributes.
+  private Optional<ExtendedAttribute> attribute = Optional.empty();
+
+  private long attributeBytes;
+
+  NameChecks(Sight sight, Ledger ledger) {
+    this.sight = sight;
+    this.ledger = ledger;
+  }
+
+  List<Pass<?>> passes() {
+    return List.of(
+        new Pass<Inode>(RowRange.all(Table.INODE, ALL), this::inode),
+        new Pass<Dentry>(RowRange.all(Table.DENTRY, ALL), this::entry, this::endDirectory),
+        new Pass<LinkName>(RowRange.all(Table.LINK_NAME, ALL), this::name),
+        new Pass<Detached>(
+            Detached.all(),
+            row -> ledger.says(Count.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
+        new Pass<Trashed>(
+            RowRange.all(Table.TRASH, ALL),
+            row -> ledger.says(Count.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
+        new Pass<ExtendedAttribute>(
+            RowRange.all(Table.EXTENDED_ATTRIBUTE, ALL),
+            LARGE_ROWS,
+            this::attribute,
+            this::endAttributes),
+        new Pass<Acl>(
+            RowRange.all(Table.ACL, ALL),
+            row -> ledger.says(Count.ACL_USES.of(row.namespace(), row.id()), row.uses())),
+        new Pass<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA, ALL), this::quota),
+        new Pass<Counter>(RowRange.all(Table.COUNTER, ALL), this::counter));
+  }
+
+  private void inode(Inode inode) {
+    int namespace = inode.namespace();
+    ledger.found(Count.INODES.of(namespace, 0), 1);
+    ledger.found(
+        Count.QUOTA_INODES.of(namespace, inode.extras().quota()), used(inode.extras().quota()));
+    ledger.found(Count.ACL_USES.of(namespace, inode.extras().acl()), used(inode.extras().acl()));
+    ledger.found(
+        Count.ACL_USES.of(namespace, inode.extras().defaultAcl()),
+        used(inode.extras().defaultAcl()));
+    if (inode.fileKey() != 0) {
+      ledger.found(Count.KEY_FILES.of(namespace, inode.fileKey()), 1);
+    }
+    if (inode.links() == 0) {
+      ledger.found(Count.NAMELESS.of(namespace, inode.id().value()), 1);
+    } else if (!inode.id().equals(InodeId.ROOT)) {
+      sight.require(named(inode), inode, "has no entry under the name that it knows");
+    }
+    if (inode.directory()) {
+      boolean empty = sight.state().scan(Dentry.of(namespace, inode.id()), 1).isEmpty();
+      sight.require(
+          empty == (inode.children() == 0), inode, "counts " + inode.children() + " entries");
+      sight.require(
+          !empty || inode.links() == 0 || inode.links() == 2, inode, "is empty and has links");
+    } else if (inode.links() > 0) {
+      int others = inode.links() == 1 ? 0 : names(inode);
+      sight.require(inode.links() == 1 + others, inode, "counts " + inode.links() + " names");
+    }
+    if (inode.extras().attributeBytes() > 0) {
+      boolean none = sight.state().scan(ExtendedAttribute.of(namespace, inode.id()), 1).isEmpty();
+      sight.require(!none, inode, "counts extended attributes and has none");
+    }
+  }
+
+  /// @param number of a row; 0 for none
+  private static int used(long number) {
+    return number == 0 ? 0 : 1;
+  }
+
+  /// It has what the inodes say that name it, and what further ones below it have.
+  private void quota(DirectoryQuota row) {
+    int namespace = row.namespace();
+    ledger.says(Count.QUOTA_INODES.of(namespace, row.directory().value()), row.inodes());
+    ledger.says(Count.QUOTA_BYTES.of(namespace, row.directory().value()), row.bytes());
+    if (row.outer() != 0) {
+      ledger.found(Count.QUOTA_INODES.of(namespace, row.outer()), row.inodes());
+      ledger.found(Count.QUOTA_BYTES.of(namespace, row.outer()), row.bytes());
+    }
+  }
+
+  /// Whether the entry is there that the inode says is its first.
+  private boolean named(Inode inode) {
+    if (inode.extras().name().isEmpty() || inode.parent() < 1) {
+      return false;
+    }
+    Name name = new Name(inode.extras().name());
+    return sight
+        .state()
+        .get(Dentry.key(inode.namespace(), new InodeId(inode.parent()), name))
+        .filter(found -> found.child().equals(inode.id()))
+        .isPresent();
+  }
+
+  private int names(Inode inode) {
+    return sight.state().scan(LinkName.of(inode.namespace(), inode.id()), inode.links()).size();
+  }
+
+  private void entry(Dentry row) {
+    boolean same =
+        entry
+            .filter(
+                last -> last.namespace() == row.namespace() && last.parent().equals(row.parent()))
+            .isPresent();
+    if (!same) {
+      endDirectory();
+    }
+    entry = Optional.of(row);
+    entries++;
+    directories += row.type() == FileType.DIRECTORY ? 1 : 0;
+    Optional<Inode> child = sight.inode(row.namespace(), row.child());
+    String about =
+        "entry \"" + row.name().value() + "\" in " + Sight.number(row.namespace(), row.parent());
+    sight.require(child.isPresent(), about, "names inode " + row.child() + ", which is not there");
+    child.ifPresent(
+        inode -> {
+          sight.require(inode.type() == row.type(), inode, "is of another type than its entry");
+          sight.require(knows(inode, row), inode, "does not know of its " + about);
+        });
+  }
+
+  private boolean knows(Inode inode, Dentry row) {
+    boolean first =
+        inode.parent() == row.parent().value() && inode.extras().name().equals(row.name().value());
+    return first || sight.state().get(LinkName.of(row).key()).isPresent();
+  }
+
+  private void endDirectory() {
+    entry.ifPresent(
+        last -> {
+          Optional<Inode> parent = sight.inode(last.namespace(), last.parent());
+          String about = Sight.number(last.namespace(), last.parent());
+          sight.require(
+              parent.filter(Inode::directory).isPresent(),
+              about,
+              "has entries and is no directory");
+          parent.ifPresent(
+              inode -> {
+                sight.require(
+                    inode.children() == entries,
+                    inode,
+                    "counts " + inode.children() + " entries and has " + entries);
+                sight.require(
+                    inode.links() == 0 || inode.links() == 2 + directories,
+                    inode,
+                    "counts " + inode.links() + " links and has " + (2 + directories));
+              });
+        });
+    entry = Optional.empty();
+    entries = 0;
+    directories = 0;
+  }
+
+  /// A name more than the first needs its entry, and a file that counts it.
+  private void name(LinkName row) {
+    Optional<Dentry> there =
+        sight
+            .state()
+            .get(Dentry.key(row.namespace(), row.parent(), row.name()))
+            .filter(found -> found.child().equals(row.inode()));
+    boolean counted =
+        sight.inode(row.namespace(), row.inode()).filter(inode -> inode.links() > 1).isPresent();
+    sight.require(
+        there.isPresent() && counted,
+        Sight.number(row.namespace(), row.inode()),
+        "has a name \"" + row.name().value() + "\" left over");
+  }
+
+  private void attribute(ExtendedAttribute row) {
+    boolean same =
+        attribute
+            .filter(last -> last.namespace() == row.namespace() && last.inode().equals(row.inode()))
+            .isPresent();
+    if (!same) {
+      endAttributes();
+    }
+    attribute = Optional.of(row);
+    attributeBytes += ExtendedAttributes.bytes(row);
+  }
+
+  private void endAttributes() {
+    attribute.ifPresent(
+        last -> {
+          Optional<Inode> inode = sight.inode(last.namespace(), last.inode());
+          sight.require(
+              inode.filter(it -> it.extras().attributeBytes() == attributeBytes).isPresent(),
+              Sight.number(last.namespace(), last.inode()),
+              "does not count its extended attributes right, or is not there");
+        });
+    attribute = Optional.empty();
+    attributeBytes = 0;
+  }
+
+  private void counter(Counter row) {
+    switch (row.kind()) {
+      case INODES_LIVE -> ledger.says(Count.INODES.of(row.scope(), 0), row.last());
+      case BYTES_LIVE -> ledger.says(Count.BYTES.of(row.scope(), 0), row.last());
+      case CODED_BYTES -> ledger.says(Count.CODED_BYTES.of(row.scope(), 0), row.last());
+      case INLINE_BYTES -> ledger.says(Count.INLINE_BYTES.of(0, 0), row.last());
+      case HELD_BYTES -> ledger.says(Count.HELD_BYTES.of(0, 0), row.last());
+      default -> {
+        // numbers that were given out
+      }
+    }
+  }
+}

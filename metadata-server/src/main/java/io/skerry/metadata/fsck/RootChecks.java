@@ -1,0 +1,88 @@
+package io.skerry.metadata.fsck;
+
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
+import io.skerry.proto.types.Role;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Group 0: what a row names is there, and no number will be given a second time. Nodes, placement
+/// groups, namespaces and groups of users keep their rows for ever, removed and erased ones, too.
+final class RootChecks {
+  private final Sight sight;
+  private final Set<Integer> gids = new TreeSet<>();
+
+  RootChecks(Sight sight) {
+    this.sight = sight;
+  }
+
+  List<Pass<?>> passes() {
+    return List.of(
+        new Pass<Node>(
+            Node.all(), row -> counted(Counter.Kind.NODE, row.id(), "node " + row.name())),
+        new Pass<PlacementGroup>(PlacementGroup.all(), this::placementGroup),
+        new Pass<Namespace>(Namespace.all(), this::namespace),
+        new Pass<FormerKey>(FormerKey.all(), this::formerKey),
+        new Pass<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
+        new Pass<User>(User.all(), this::user));
+  }
+
+  private void counted(Counter.Kind kind, int number, String about) {
+    sight.require(
+        sight.state().get(Counter.key(kind, 0)).filter(it -> it.last() >= number).isPresent(),
+        about,
+        "has a number that will be given again");
+  }
+
+  private void placementGroup(PlacementGroup row) {
+    String about = "placement group " + row.id();
+    counted(Counter.Kind.PLACEMENT_GROUP, row.id(), about);
+    for (int node : row.nodes()) {
+      sight.require(
+          sight.state().get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
+          about,
+          "has member " + node + ", which is no storage node");
+    }
+    // The groups of a stripe have consecutive numbers.
+    if (row.striped() && row.stripe() != row.id()) {
+      sight.require(
+          sight.state().get(PlacementGroup.key(row.id() - 1)).filter(row::sharesChunks).isPresent(),
+          about,
+          "is of stripe " + row.stripe() + ", which lacks placement group " + (row.id() - 1));
+    }
+  }
+
+  private void namespace(Namespace row) {
+    String about = "/" + row.name();
+    counted(Counter.Kind.NAMESPACE, row.id(), about);
+    int usual =
+        sight.state().get(ClusterIdentity.only()).map(ClusterIdentity::dataGroups).orElse(0);
+    sight.require(
+        (row.group() >= 1 && row.group() <= usual)
+            || sight.state().get(MetadataGroup.key(row.group())).isPresent(),
+        about,
+        "is in metadata group " + row.group() + ", which is not there");
+  }
+
+  private void formerKey(FormerKey row) {
+    sight.require(
+        sight.state().get(Namespace.key(row.namespace())).isPresent(),
+        "namespace " + row.namespace(),
+        "has version " + row.version() + " of a key and is not there");
+  }
+
+  private void user(User row) {
+    sight.require(
+        gids.contains(row.gid()) && gids.containsAll(row.groups()),
+        "user " + row.name(),
+        "is in a group that is not there");
+  }
+}

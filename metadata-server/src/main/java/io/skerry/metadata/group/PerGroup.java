@@ -1,0 +1,20 @@
+package io.skerry.metadata.group;
+
+import io.skerry.metadata.raft.GroupReplica;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// One of something for every replica of this server, made when that is opened.
+public final class PerGroup<T> {
+  private final Map<Integer, T> parts = new ConcurrentHashMap<>();
+
+  public PerGroup(Groups groups, Function<GroupReplica, T> maker) {
+    groups.prepare(replica -> parts.put(replica.group(), maker.apply(replica)));
+  }
+
+  public T of(GroupReplica replica) {
+    return Objects.requireNonNull(parts.get(replica.group()));
+  }
+}

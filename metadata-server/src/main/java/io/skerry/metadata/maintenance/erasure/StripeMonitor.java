@@ -1,0 +1,114 @@
+package io.skerry.metadata.maintenance.erasure;
+
+import io.skerry.metadata.command.erasure.DissolveStripes;
+import io.skerry.metadata.command.erasure.ReviewStripes;
+import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.maintenance.repair.GroupSizes;
+import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the leader of group 0 does with stripes whose coding no namespace has any more: it closes
+/// them, and dissolves those that are empty then (ADR 0144).
+public final class StripeMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(StripeMonitor.class);
+
+  /// Between two counts: this long, or twenty times as long as the last one took.
+  private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
+
+  private static final int REST_TIMES = 20;
+
+  private final Groups groups;
+  private final RootDirectory directory;
+  private final GroupSizes sizes;
+
+  /// Index of the newest rows of group 0 in which all stripes were open and wanted.
+  private long idleAtIndex = -1;
+
+  /// Stripes that every data group had closed before the count began: they only get emptier.
+  private List<List<PlacementGroup>> counting = List.of();
+
+  private long beganNanos;
+  private long nextNanos = System.nanoTime();
+
+  public StripeMonitor(Groups groups, RootDirectory directory) {
+    this.groups = groups;
+    this.directory = directory;
+    this.sizes = new GroupSizes(groups);
+  }
+
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!groups.root().leading() || directory.paused(Job.CODING)) {
+      counting = List.of();
+      return;
+    }
+    RootRows rows = directory.current();
+    if (rows.index() == idleAtIndex) {
+      return;
+    }
+    if (!Stripes.reviewed(rows.placementGroups(), rows.namespaces()).isEmpty()) {
+      ServiceCommands.submit(groups.root(), new ReviewStripes());
+    } else if (rows.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
+      idleAtIndex = rows.index();
+      counting = List.of();
+    } else if (System.nanoTime() - nextNanos >= 0) {
+      count(rows);
+    }
+  }
+
+  private void count(RootRows rows)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    if (counting.isEmpty()) {
+      counting = RepairFacts.of(groups.data(), facts -> closedEverywhere(rows, facts));
+      sizes.forget();
+      beganNanos = System.nanoTime();
+    }
+    Optional<Map<Integer, Long>> bytes = counting.isEmpty() ? Optional.empty() : sizes.step();
+    if (bytes.isEmpty()) {
+      return;
+    }
+    List<List<PlacementGroup>> empty =
+        RepairFacts.of(groups.data(), facts -> empty(counting, bytes.get().keySet(), facts));
+    counting = List.of();
+    long now = System.nanoTime();
+    nextNanos = now + Math.max(REST_NANOS, REST_TIMES * (now - beganNanos));
+    if (!empty.isEmpty()) {
+      List<Long> done = ServiceCommands.submit(groups.root(), new DissolveStripes(empty)).ids();
+      LOG.atInfo().addKeyValue("stripes", done.size()).log("empty stripes dissolved");
+    }
+  }
+
+  static List<List<PlacementGroup>> closedEverywhere(RootRows rows, RepairFacts facts) {
+    return Stripes.of(rows.placementGroups()).stream()
+        .filter(stripe -> stripe.stream().allMatch(group -> group.closed() && facts.adopted(group)))
+        .toList();
+  }
+
+  /// @param facts of after the count, so that a chunk which became garbage meanwhile is seen as one
+  ///   of the two
+  static List<List<PlacementGroup>> empty(
+      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairFacts facts) {
+    List<List<PlacementGroup>> chunkless = without(stripes, withChunks);
+    return chunkless.isEmpty() ? chunkless : without(chunkless, facts.withGarbage());
+  }
+
+  private static List<List<PlacementGroup>> without(
+      List<List<PlacementGroup>> stripes, Set<Integer> used) {
+    return stripes.stream()
+        .filter(stripe -> stripe.stream().noneMatch(group -> used.contains(group.id())))
+        .toList();
+  }
+}

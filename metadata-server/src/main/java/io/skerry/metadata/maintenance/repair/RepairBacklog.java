@@ -1,0 +1,100 @@
+package io.skerry.metadata.maintenance.repair;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+/// About how many copies it takes until placement groups have all their members again. Debts tell
+/// only of those that sweeps have listed; the others are reckoned from samples of the chunks.
+public final class RepairBacklog {
+  /// The ids are cut into so many parts, and so many rows of each are read.
+  private static final int PARTS = 128;
+
+  private static final int ROWS = 64;
+
+  /// Each incarnation has parts of its own.
+  private static final int PARTS_MAX = 4 * PARTS;
+
+  /// More than are ever listed for one member.
+  private static final int DEBTS_MAX = 100_000;
+
+  private final Map<Integer, PlacementGroup> lacking = new TreeMap<>();
+  private final IntPredicate sound;
+
+  /// @param sound whether a node is neither lost nor drained
+  public RepairBacklog(List<PlacementGroup> groups, IntPredicate sound) {
+    this.sound = sound;
+    groups.stream()
+        .filter(group -> group.complete().stream().filter(sound::test).count() < group.copies())
+        .forEach(group -> lacking.put(group.id(), group));
+  }
+
+  /// Whether any of these copies are being made.
+  public boolean filling() {
+    return lacking.values().stream().anyMatch(group -> !group.in(State.FILLING).isEmpty());
+  }
+
+  public long copies(RepairFacts facts) {
+    long copies = Math.round(facts.groups().stream().mapToDouble(this::unlisted).sum());
+    for (PlacementGroup group : lacking.values()) {
+      for (int node : group.in(State.FILLING)) {
+        copies += facts.owed(node, group.id(), DEBTS_MAX);
+      }
+    }
+    return copies;
+  }
+
+  private double unlisted(StateReader state) {
+    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
+    long width = last / PARTS + 1;
+    double copies = 0;
+    RowRange<Chunk> rest = Chunk.all();
+    for (int part = 0; part < PARTS_MAX; part++) {
+      List<Chunk> page = state.scan(rest, ROWS);
+      if (page.isEmpty()) {
+        break;
+      }
+      ChunkId first = page.getFirst().id();
+      ChunkId end = new ChunkId(first.high(), first.low() + width);
+      List<Chunk> sample = page.stream().filter(row -> row.id().compareTo(end) < 0).toList();
+      double seen = sample.getLast().id().low() - first.low() + 1.0;
+      double weight = sample.size() < ROWS ? 1 : width / seen;
+      copies += weight * sample.stream().mapToInt(chunk -> unlisted(state, chunk)).sum();
+      rest = Chunk.from(end);
+    }
+    return copies;
+  }
+
+  /// Copies of one chunk: for members that are still to come, and those that fill.
+  private int unlisted(StateReader state, Chunk chunk) {
+    PlacementGroup group = lacking.get(chunk.pg());
+    if (group == null) {
+      return 0;
+    }
+    int copies = group.copies();
+    for (Member member : group.members()) {
+      boolean has =
+          member.state() == State.FILLING ? listed(state, chunk, member) : member.writes();
+      copies -= has && sound.test(member.node()) ? 1 : 0;
+    }
+    return Math.max(0, copies);
+  }
+
+  private static boolean listed(StateReader state, Chunk chunk, Member member) {
+    Optional<Sweep> sweep =
+        state.get(Sweep.key(chunk.pg(), member.node())).filter(it -> it.isOf(member));
+    return chunk.epoch() >= member.since()
+        || sweep.filter(it -> it.done() || it.behind().compareTo(chunk.id()) >= 0).isPresent();
+  }
+}

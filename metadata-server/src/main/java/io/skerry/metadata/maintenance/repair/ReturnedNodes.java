@@ -1,0 +1,60 @@
+package io.skerry.metadata.maintenance.repair;
+
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// After a restore: storage nodes that took over placement groups after the backup hold chunks that
+/// the restored members may lack. They become members again, as filling ones that have nearly
+/// everything, so that readers and the other members find the chunks there.
+final class ReturnedNodes {
+  private static final int ROWS_MAX = 10_000;
+  private static final int CHANGES_MAX = 64;
+
+  private ReturnedNodes() {}
+
+  /// The next memberships of groups that such nodes come back to.
+  ///
+  /// @param data one reader of each data group
+  static List<PlacementGroup> plan(RootRows rows, List<? extends StateReader> data) {
+    boolean restored =
+        rows.cluster().filter(it -> it.older() != ClusterIdentity.Older.NONE).isPresent();
+    if (!restored) {
+      return List.of();
+    }
+    Map<Integer, PlacementGroup> changed = new TreeMap<>();
+    for (StateReader state : data) {
+      for (Divergence row : state.scan(Divergence.all(), ROWS_MAX)) {
+        rows.placementGroup(row.pg())
+            .filter(group -> changed.size() < CHANGES_MAX && wanted(rows, group, row))
+            .ifPresent(group -> changed.putIfAbsent(group.id(), with(group, row.node())));
+      }
+    }
+    return List.copyOf(changed.values());
+  }
+
+  /// Whether the node holds chunks of a group that it is no member of, and that is not whole.
+  private static boolean wanted(RootRows rows, PlacementGroup group, Divergence row) {
+    return row.differs()
+        && group.member(row.node()).isEmpty()
+        && group.full().size() < group.copies()
+        && rows.node(row.node())
+            .filter(node -> node.up() && node.takesData())
+            .filter(node -> group.sites().allows(node.place().site()))
+            .isPresent();
+  }
+
+  private static PlacementGroup with(PlacementGroup group, int node) {
+    List<Member> members = new ArrayList<>(group.members());
+    members.add(new Member(node, State.FILLING, group.epoch() + 1));
+    return group.changed(members);
+  }
+}

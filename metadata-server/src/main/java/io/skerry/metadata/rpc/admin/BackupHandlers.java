@@ -1,0 +1,256 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.backup.BackupKeeping;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.backup.AcceptRestored;
+import io.skerry.metadata.command.backup.BeginBackup;
+import io.skerry.metadata.command.backup.CompleteBackup;
+import io.skerry.metadata.command.backup.ReleaseBackup;
+import io.skerry.metadata.health.BackupReport;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.MayWait;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.AcceptRestoredReply;
+import io.skerry.proto.rpc.AcceptRestoredRequest;
+import io.skerry.proto.rpc.BackupInfo;
+import io.skerry.proto.rpc.BackupReply;
+import io.skerry.proto.rpc.BackupServiceGrpc;
+import io.skerry.proto.rpc.BeginBackupRequest;
+import io.skerry.proto.rpc.CheckContentsRequest;
+import io.skerry.proto.rpc.CheckReply;
+import io.skerry.proto.rpc.CheckRequest;
+import io.skerry.proto.rpc.CompleteBackupRequest;
+import io.skerry.proto.rpc.ListBackupsReply;
+import io.skerry.proto.rpc.ListBackupsRequest;
+import io.skerry.proto.rpc.ReadBackupReply;
+import io.skerry.proto.rpc.ReadBackupRequest;
+import io.skerry.proto.rpc.ReleaseBackupReply;
+import io.skerry.proto.rpc.ReleaseBackupRequest;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// Backups and examinations of the metadata over the wire, for administrators only.
+public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
+    implements AutoCloseable {
+  private final Access access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final Readings<ReadBackupReply> readings = new Readings<>();
+  private final Readings<CheckReply> checks = new Readings<>();
+
+  public BackupHandlers(Access access, GroupCalls calls, Mutations mutations, KeyRing keys) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.keys = keys;
+  }
+
+  @Override
+  public void begin(BeginBackupRequest request, StreamObserver<BackupReply> observer) {
+    long until = mutations.nowMillis() + BackupKeeping.INCOMPLETE.toMillis();
+    Answers.send(
+        observer,
+        "BeginBackup",
+        () ->
+            backup(
+                change(
+                    "BeginBackup",
+                    request.getId(),
+                    caller -> new BeginBackup(mutations.nowMillis(), caller, until))));
+  }
+
+  @Override
+  public void complete(CompleteBackupRequest request, StreamObserver<BackupReply> observer) {
+    Duration asked = Duration.ofSeconds(Integer.toUnsignedLong(request.getKeepSeconds()));
+    Duration keep = asked.isZero() ? BackupKeeping.COMPLETE : asked;
+    Answers.send(
+        observer,
+        "CompleteBackup",
+        () -> {
+          if (keep.compareTo(BackupKeeping.MAX) > 0) {
+            throw Translation.invalid(
+                "a backup is held for at most " + BackupKeeping.MAX.toDays() + " days");
+          }
+          long until = mutations.nowMillis() + keep.toMillis();
+          return backup(
+              change(
+                  "CompleteBackup " + request.getBackup(),
+                  request.getId(),
+                  caller -> new CompleteBackup(caller, request.getBackup(), until)));
+        });
+  }
+
+  @Override
+  public void release(ReleaseBackupRequest request, StreamObserver<ReleaseBackupReply> observer) {
+    Answers.send(
+        observer,
+        "ReleaseBackup",
+        () -> {
+          var _ =
+              change(
+                  "ReleaseBackup " + request.getBackup(),
+                  request.getId(),
+                  caller -> new ReleaseBackup(caller, request.getBackup()));
+          return ReleaseBackupReply.getDefaultInstance();
+        });
+  }
+
+  @Override
+  public void accept(AcceptRestoredRequest request, StreamObserver<AcceptRestoredReply> observer) {
+    Answers.send(
+        observer,
+        "AcceptRestored",
+        () -> {
+          var _ = change("AcceptRestored", request.getId(), AcceptRestored::new);
+          return AcceptRestoredReply.getDefaultInstance();
+        });
+  }
+
+  /// Makes an administrator's change and writes down who made it; answers the first id of its
+  /// outcome, if it has any.
+  private long change(String what, RequestId id, Function<Caller, Command> command) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    GroupCalls.Applied applied =
+        Audit.change(what, () -> mutations.submit(root, caller, id, command.apply(caller)));
+    return applied.outcome().ids().isEmpty() ? 0 : applied.id();
+  }
+
+  private BackupReply backup(long id) {
+    Backup row =
+        calls
+            .readApplied(access.root(), view -> view.get(Backup.key(id)))
+            .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been released since"));
+    return BackupReply.newBuilder().setBackup(message(row)).build();
+  }
+
+  @Override
+  public void list(ListBackupsRequest request, StreamObserver<ListBackupsReply> observer) {
+    Answers.send(
+        observer,
+        "ListBackups",
+        () -> {
+          GroupReplica root = access.root();
+          var _ = access.admin();
+          ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
+          calls
+              .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
+              .forEach(row -> reply.addBackups(message(row)));
+          return reply.setHeldBytes(BackupReport.heldBytes(access.groups().data())).build();
+        });
+  }
+
+  static BackupInfo message(Backup row) {
+    return BackupInfo.newBuilder()
+        .setId(row.id())
+        .setAtMillis(row.atMillis())
+        .setExpiresAtMillis(row.expiresAtMillis())
+        .setBy(row.by())
+        .setComplete(row.complete())
+        .build();
+  }
+
+  @Override
+  public void read(ReadBackupRequest request, StreamObserver<ReadBackupReply> observer) {
+    Answers.send(observer, "ReadBackup", () -> read(request));
+  }
+
+  private ReadBackupReply read(ReadBackupRequest request) {
+    MayWait.here();
+    GroupReplica root = access.root();
+    var _ = access.admin();
+    ClusterIdentity cluster =
+        access
+            .rows()
+            .cluster()
+            .orElseThrow(() -> new Failure(ErrorCode.RETRY, "the cluster is being set up"));
+    Backup backup =
+        access
+            .find(
+                rows ->
+                    rows.backups().stream()
+                        .filter(row -> row.id() == request.getBackup())
+                        .findFirst())
+            .orElseThrow(
+                () -> new Failure(ErrorCode.NOT_FOUND, "no backup " + request.getBackup()));
+    if (backup.complete()) {
+      // What was written since is not held for it.
+      throw Translation.invalid("backup " + backup.id() + " is complete; take another one");
+    }
+    return calls.work(
+        root,
+        () ->
+            readings.part(
+                request.getReading(),
+                request.getNumber(),
+                () -> BackupSource.begin(access.groups(), keys, cluster, backup)));
+  }
+
+  @Override
+  public void check(CheckRequest request, StreamObserver<CheckReply> observer) {
+    Answers.send(
+        observer, "Check", () -> examined(request, () -> CheckSource.whole(access.groups())));
+  }
+
+  @Override
+  public void checkContents(CheckContentsRequest request, StreamObserver<CheckReply> observer) {
+    Answers.send(
+        observer,
+        "CheckContents",
+        () -> examined(request.getPart(), () -> contents(request.getWithoutList())));
+  }
+
+  private CheckReply examined(CheckRequest part, Supplier<Readings.Source<CheckReply>> begin) {
+    MayWait.here();
+    GroupReplica root = access.root();
+    var _ = access.admin();
+    return calls.work(root, () -> checks.part(part.getReading(), part.getNumber(), begin));
+  }
+
+  private CheckSource contents(List<String> without) {
+    Set<Integer> absent = new HashSet<>();
+    for (String name : without) {
+      List<Integer> meant =
+          access.rows().nodes().stream()
+              .filter(node -> node.role() == Role.STORAGE)
+              .filter(
+                  node -> name.equals(node.name()) || name.equals("site/" + node.place().site()))
+              .map(Node::id)
+              .toList();
+      if (meant.isEmpty()) {
+        throw Translation.invalid(
+            Translation.shown(name)
+                + " is no storage node, nor site/SITE with one: skerry node list");
+      }
+      absent.addAll(meant);
+    }
+    return CheckSource.contents(access.groups(), absent);
+  }
+
+  /// Lets go of what is being read.
+  @Override
+  public void close() {
+    readings.close();
+    checks.close();
+  }
+}

@@ -1,0 +1,56 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.skerry.metadata.command.cluster.PauseJob;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.JobInfo;
+import io.skerry.proto.rpc.ListJobsReply;
+import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+
+/// What runs in the background, and how administrators stop it for a while.
+final class JobCalls {
+  private final Access access;
+  private final Mutations mutations;
+
+  JobCalls(Access access, Mutations mutations) {
+    this.access = access;
+    this.mutations = mutations;
+  }
+
+  ListJobsReply list() {
+    RootRows rows = access.rows();
+    ListJobsReply.Builder reply = ListJobsReply.newBuilder();
+    for (Job job : Job.values()) {
+      Duration left = rows.pause(job, mutations.nowMillis());
+      reply.addJobs(
+          JobInfo.newBuilder()
+              .setName(job.word())
+              .setWhat(job.what())
+              .setPausedMillis(left.toMillis()));
+    }
+    return reply.build();
+  }
+
+  ListJobsReply pause(PauseJobRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    Job job =
+        Job.ofWord(request.getJob())
+            .orElseThrow(
+                () ->
+                    new Failure(
+                        ErrorCode.NOT_FOUND,
+                        "no job \"" + request.getJob() + "\"; see: skerry job list"));
+    Duration pause = Duration.ofMillis(request.getMillis());
+    mutations.submit(
+        root, caller, request.getId(), new PauseJob(caller, job, pause, mutations.nowMillis()));
+    return list();
+  }
+}

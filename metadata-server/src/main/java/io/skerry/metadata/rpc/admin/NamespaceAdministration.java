@@ -1,0 +1,232 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.erasure.Recoding;
+import io.skerry.metadata.command.erasure.StartRecoding;
+import io.skerry.metadata.command.erasure.StopRecoding;
+import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.command.policy.GrantRole;
+import io.skerry.metadata.command.policy.UpdateNamespace;
+import io.skerry.metadata.group.Adoption;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.CreateNamespaceRequest;
+import io.skerry.proto.rpc.GrantRoleRequest;
+import io.skerry.proto.rpc.ListNamespacesReply;
+import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.NamespacePatch;
+import io.skerry.proto.rpc.NamespaceReply;
+import io.skerry.proto.rpc.RecodeReply;
+import io.skerry.proto.rpc.RecodeRequest;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.UpdateNamespaceRequest;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// How namespaces are made and their policies changed: group 0 decides, and the group that holds
+/// the namespace has heard of it when the caller gets his answer.
+final class NamespaceAdministration {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceAdministration.class);
+  private static final Duration ADOPTION_PATIENCE = Duration.ofSeconds(3);
+
+  private final Access access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final Adoption adoption;
+
+  NamespaceAdministration(
+      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Adoption adoption) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.keys = keys;
+    this.adoption = adoption;
+  }
+
+  /// @param seen who could found a group for it
+  NamespaceReply create(CreateNamespaceRequest request, Electorate seen) {
+    NamespaceInfo wish = request.getNamespace();
+    Namespace.Policy policy =
+        new Namespace.Policy(
+            wish.getCopies(),
+            wish.getMinCopies(),
+            wish.getBlockBytes(),
+            wish.getChunkBytes(),
+            wish.hasInlineBytes() ? wish.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
+            wish.hasCompression() ? compression(wish.getCompression()) : Compression.ZSTD,
+            Optional.empty(),
+            new SiteCopies(wish.getSitesList()));
+    return changed(
+        request.getId(),
+        caller -> {
+          Translation.name(wish.getName());
+          return new CreateNamespace(
+              caller,
+              wish.getName(),
+              wish.getOwner(),
+              wish.getGroup(),
+              Translation.mode(wish.getMode()),
+              policy,
+              newKey(),
+              request.getOwnGroup() ? Optional.of(seen) : Optional.empty());
+        });
+  }
+
+  /// All of them, and how much of each lies in fragments.
+  ListNamespacesReply list() {
+    RootRows rows = access.rows();
+    ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
+    for (Namespace row : rows.namespaces()) {
+      reply.addNamespaces(
+          ClusterReplies.namespace(row, rows).toBuilder()
+              .setCodedBytes(count(Counter.Kind.CODED_BYTES, row))
+              .setRecodingBytes(count(Counter.Kind.RECODING, row)));
+    }
+    return reply.build();
+  }
+
+  private long count(Counter.Kind kind, Namespace namespace) {
+    return access
+        .groups()
+        .group(namespace.group())
+        .map(
+            replica -> {
+              try (View view = replica.appliedView()) {
+                return view.get(Counter.key(kind, namespace.id())).map(Counter::last).orElse(0L);
+              }
+            })
+        .orElse(0L);
+  }
+
+  /// A new key for a namespace, wrapped by the master key of now.
+  WrappedKey newKey() {
+    RootRows rows = access.rows();
+    return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
+  }
+
+  NamespaceReply update(UpdateNamespaceRequest request, Electorate liveness) {
+    return changed(
+        request.getId(),
+        caller ->
+            new UpdateNamespace(
+                caller, request.getNamespacesList(), decode(request.getPatch()), liveness));
+  }
+
+  private static NamespaceUpdate decode(NamespacePatch patch) {
+    return new NamespaceUpdate(
+        field(patch.hasReplicas(), patch.getReplicas()),
+        field(patch.hasMinReplicas(), patch.getMinReplicas()),
+        field(patch.hasSites(), new SiteCopies(patch.getSites().getNamesList())),
+        field(!patch.getErasureCoding().isEmpty(), patch.getErasureCoding())
+            .map(NamespaceAdministration::erasureCoding),
+        field(patch.hasErasureCodingAfterSeconds(), patch.getErasureCodingAfterSeconds())
+            .map(seconds -> Duration.ofSeconds(Translation.size(seconds))),
+        field(patch.hasCompression(), patch.getCompression())
+            .map(NamespaceAdministration::compression),
+        field(patch.hasInlineThreshold(), patch.getInlineThreshold()),
+        field(patch.hasTrashSeconds(), Duration.ofSeconds(patch.getTrashSeconds())),
+        field(patch.hasQuotaBytes(), patch.getQuotaBytes()),
+        field(patch.hasQuotaInodes(), patch.getQuotaInodes()),
+        field(patch.hasLeaderSite(), patch.getLeaderSite()),
+        field(patch.hasVoters(), patch.getVoters().getNamesList()),
+        patch.hasErasureCoding() && patch.getErasureCoding().isEmpty());
+  }
+
+  private static <T> Optional<T> field(boolean present, T value) {
+    return present ? Optional.of(value) : Optional.empty();
+  }
+
+  private static Coding erasureCoding(String scheme) {
+    return Coding.parse(scheme)
+        .orElseThrow(() -> Translation.invalid("invalid erasure coding scheme"));
+  }
+
+  /// Gives a role; the only change that takes no administrator.
+  NamespaceReply grant(GrantRoleRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = Access.identity().role() == Role.USER ? access.caller() : access.admin();
+    NamespaceRole role =
+        NamespaceRole.ofNumber(request.getGrant().getRole())
+            .orElseThrow(() -> Translation.invalid("this server knows no such role"));
+    Command command =
+        new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
+    return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
+  }
+
+  /// Starts or stops recoding, as the leader of the namespace's own group.
+  RecodeReply recode(RecodeRequest request) {
+    Caller caller = access.admin();
+    Access.Place place = access.place(request.getNamespace());
+    Recoding recoding =
+        Recoding.of(access.confirmed().namespace(request.getNamespace()).orElseThrow());
+    Command command =
+        request.getStop()
+            ? new StopRecoding(caller, recoding)
+            : new StartRecoding(caller, recoding);
+    long bytes = mutations.submit(place.replica(), caller, request.getId(), command).id();
+    return RecodeReply.newBuilder().setBytes(bytes).build();
+  }
+
+  private static Compression compression(int number) {
+    return Compression.ofNumber(number)
+        .orElseThrow(
+            () ->
+                new Failure(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "this server knows no compression " + Integer.toUnsignedString(number)));
+  }
+
+  private NamespaceReply changed(RequestId id, Function<Caller, Command> command) {
+    return reply(change(id, command));
+  }
+
+  private NamespaceReply reply(Namespace namespace) {
+    return NamespaceReply.newBuilder()
+        .setNamespace(ClusterReplies.namespace(namespace, access.rows()))
+        .build();
+  }
+
+  /// Changes a namespace and answers when the group that holds it knows it as it is now.
+  ///
+  /// @param command whose outcome is the namespace's id
+  Namespace change(RequestId id, Function<Caller, Command> command) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    return adopted(root, mutations.submit(root, caller, id, command.apply(caller)).id());
+  }
+
+  private Namespace adopted(GroupReplica root, long changed) {
+    Namespace namespace =
+        calls
+            .readApplied(root, view -> view.get(Namespace.key((int) changed)))
+            .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
+    GroupReplica replica = access.groups().all().get(namespace.group());
+    if (!adoption.awaitAdopted(replica, namespace, ADOPTION_PATIENCE)) {
+      LOG.atWarn().addKeyValue("namespace", namespace.name()).log("namespace is not adopted yet");
+    }
+    return namespace;
+  }
+}

@@ -1,0 +1,221 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.cluster.MaintainNode;
+import io.skerry.metadata.command.cluster.RemoveNode;
+import io.skerry.metadata.command.cluster.RevokeNewcomer;
+import io.skerry.metadata.command.cluster.RevokeNode;
+import io.skerry.metadata.command.cluster.RevokePeerTokens;
+import io.skerry.metadata.command.cluster.SetNodeDuty;
+import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.rpc.NodeReply;
+import io.skerry.proto.rpc.NodeRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/// What administrators do with servers: drain, maintain and resume storage nodes, say which
+/// metadata servers vote, revoke certificates, remove.
+final class NodeCalls {
+  private static final Duration COPIES_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration COPIES_POLL = Duration.ofMillis(100);
+
+  /// More than what is on its way to last copies at any moment.
+  private static final int OWED_MAX = 1_000;
+
+  private final Access access;
+  private final Mutations mutations;
+  private final NodeLedger ledger;
+  private final PeerAdministration peers;
+
+  NodeCalls(Access access, Mutations mutations, NodeLedger ledger) {
+    this.access = access;
+    this.mutations = mutations;
+    this.ledger = ledger;
+    this.peers = new PeerAdministration(access, mutations, ledger);
+  }
+
+  /// The metadata servers as they are seen here.
+  Electorate electorate() {
+    return peers.seen();
+  }
+
+  NodeReply drain(NodeRequest request) {
+    return duty(request, Node.Duty.DRAINING);
+  }
+
+  NodeReply resume(NodeRequest request) {
+    return duty(request, Node.Duty.SERVING);
+  }
+
+  NodeReply maintain(NodeRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    Node node = node(request.getName());
+    Duration away = Duration.ofMillis(request.getAwayMillis());
+    awaitOtherCopies(node);
+    submit(root, caller, request, new MaintainNode(node.id(), away, mutations.nowMillis()));
+    return reply(node, groupsOf(node).size());
+  }
+
+  /// A node that was away itself may still fetch what it missed: without this one that would have
+  /// one copy. What has just been written has its last copy within moments, and is waited for.
+  private void awaitOtherCopies(Node node) {
+    List<PlacementGroup> own = groupsOf(node);
+    List<PlacementGroup> shared =
+        access.rows().placementGroups().stream()
+            .filter(group -> own.stream().anyMatch(group::sharesChunks))
+            .toList();
+    List<GroupReplica> data = access.groups().data();
+    if (RepairFacts.of(data, facts -> facts.differingBeside(node.id(), shared))) {
+      throw new Failure(
+          ErrorCode.NOT_PERMITTED,
+          "Other storage nodes may lack what %s has; wait until skerry health is ok"
+              .formatted(node.name()));
+    }
+    long end = System.nanoTime() + COPIES_PATIENCE.toNanos();
+    List<Debt> owed = RepairFacts.of(data, facts -> facts.owedBeside(node.id(), shared, OWED_MAX));
+    while (!owed.isEmpty()) {
+      if (owed.size() == OWED_MAX || System.nanoTime() - end > 0) {
+        throw new Failure(
+            ErrorCode.NOT_PERMITTED,
+            "Other storage nodes still fetch copies of what %s has; wait until skerry health is ok"
+                .formatted(node.name()));
+      }
+      LockSupport.parkNanos(COPIES_POLL.toNanos());
+      List<Debt> before = owed;
+      owed = RepairFacts.of(data, facts -> facts.stillOwed(before));
+    }
+  }
+
+  private NodeReply duty(NodeRequest request, Node.Duty duty) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    Node node = node(request.getName());
+    submit(root, caller, request, new SetNodeDuty(node.id(), duty));
+    return reply(node.withDuty(duty), groupsOf(node).size());
+  }
+
+  NodeReply setVote(NodeRequest request) {
+    return peers.setVote(request, access.admin());
+  }
+
+  NodeReply revoke(NodeRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    if (access.rows().peer(request.getName()).filter(Peer::present).isPresent()) {
+      submit(root, caller, request, new RevokePeerTokens(request.getName()));
+      return revoked(request, "");
+    }
+    if (access.rows().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
+      Command command = new RevokeNewcomer(request.getName());
+      boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
+      return revoked(request, removed ? "removed" : "");
+    }
+    Node node = anyNode(request.getName());
+    submit(root, caller, request, new RevokeNode(node.id(), mutations.nowMillis()));
+    return reply(node, groupsOf(node).size());
+  }
+
+  /// @param duty empty: only tokens were taken back
+  private static NodeReply revoked(NodeRequest request, String duty) {
+    return NodeReply.newBuilder()
+        .setNode(NodeInfo.newBuilder().setName(request.getName()).setDuty(duty))
+        .build();
+  }
+
+  NodeReply remove(NodeRequest request) {
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    Optional<Peer> peer = access.rows().peer(request.getName());
+    if (peer.isPresent()) {
+      return peers.remove(request, caller);
+    }
+    Node node = anyNode(request.getName());
+    List<PlacementGroup> groups = groupsOf(node);
+    List<Integer> unneeded =
+        RepairFacts.of(
+            access.groups().data(),
+            facts ->
+                groups.stream()
+                    .filter(group -> facts.unneeded(node.id(), List.of(group)))
+                    .map(PlacementGroup::id)
+                    .toList());
+    List<PlacementGroup> needed =
+        groups.stream().filter(group -> !unneeded.contains(group.id())).toList();
+    if (request.getLost() && !node.up() && !needed.isEmpty()) {
+      refuseLoss(node, needed);
+    }
+    submit(root, caller, request, new RemoveNode(node.id(), request.getLost(), unneeded));
+    return reply(node.withDuty(Node.Duty.REMOVED), 0);
+  }
+
+  private void refuseLoss(Node node, List<PlacementGroup> needed) {
+    long lost =
+        RepairFacts.of(access.groups().data(), facts -> facts.lastCopiesOn(node.id(), needed));
+    if (lost > 0) {
+      throw new Failure(
+          ErrorCode.NOT_PERMITTED,
+          ("%d chunks would lose their last copy with node %s; start it once more, or delete files"
+                  + " and release the backups that hold them: skerry fsck --contents names these"
+                  + " (copies on nodes that health calls divergent do not count: wait for those)")
+              .formatted(lost, node.name()));
+    }
+  }
+
+  private Node node(String name) {
+    return find(name, node -> node.role() == Role.STORAGE, "storage node");
+  }
+
+  private Node anyNode(String name) {
+    return find(name, node -> true, "server");
+  }
+
+  /// Asks the majority before it says that there is no such node.
+  private Node find(String name, Predicate<Node> which, String what) {
+    return access
+        .find(
+            rows ->
+                rows.nodes().stream()
+                    .filter(node -> which.test(node) && node.name().equals(name))
+                    .findFirst())
+        .orElseThrow(
+            () ->
+                new Failure(
+                    ErrorCode.NOT_FOUND,
+                    "no %s \"%s\"; see: skerry node list".formatted(what, name)));
+  }
+
+  private List<PlacementGroup> groupsOf(Node node) {
+    return access.rows().placementGroups().stream()
+        .filter(group -> group.member(node.id()).isPresent())
+        .toList();
+  }
+
+  private void submit(GroupReplica root, Caller caller, NodeRequest request, Command command) {
+    mutations.submit(root, caller, request.getId(), command);
+  }
+
+  private NodeReply reply(Node node, int placementGroups) {
+    return NodeReply.newBuilder()
+        .setNode(ClusterReplies.node(node, ledger))
+        .setPlacementGroups(placementGroups)
+        .build();
+  }
+}

@@ -1,0 +1,67 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.cluster.RemovePeer;
+import io.skerry.metadata.command.cluster.SetPeerVote;
+import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.rpc.NodeReply;
+import io.skerry.proto.rpc.NodeRequest;
+import io.skerry.proto.types.Role;
+import java.util.List;
+
+/// Takes a metadata server out of the cluster, or its vote, if the others can do without it.
+final class PeerAdministration {
+  private final Access access;
+  private final Mutations mutations;
+  private final NodeLedger ledger;
+
+  PeerAdministration(Access access, Mutations mutations, NodeLedger ledger) {
+    this.access = access;
+    this.mutations = mutations;
+    this.ledger = ledger;
+  }
+
+  NodeReply remove(NodeRequest request, Caller caller) {
+    return submit(
+        request, caller, new RemovePeer(caller, request.getName(), request.getLost(), seen()));
+  }
+
+  NodeReply setVote(NodeRequest request, Caller caller) {
+    return submit(
+        request, caller, new SetPeerVote(caller, request.getName(), request.getVotes(), seen()));
+  }
+
+  private NodeReply submit(NodeRequest request, Caller caller, Command command) {
+    mutations.submit(access.root(), caller, request.getId(), command);
+    return NodeReply.newBuilder()
+        .setNode(NodeInfo.newBuilder().setName(request.getName()).setRole(Role.METADATA.word()))
+        .build();
+  }
+
+  Electorate seen() {
+    List<String> up =
+        ledger.voters().stream().filter(ledger::running).map(NodeLedger.Voter::name).toList();
+    return new Electorate(up, votersEverywhere());
+  }
+
+  /// Those that vote in every group, as far as it is known here. Groups that may have voters of
+  /// their own see to their majorities themselves.
+  private List<String> votersEverywhere() {
+    return ledger.voters().stream()
+        .map(NodeLedger.Voter::peer)
+        .filter(
+            peer ->
+                peer.votes()
+                    && access.groups().all().stream()
+                        .filter(group -> !access.rows().special(group.group()))
+                        .allMatch(group -> access.rows().seated(peer, group)))
+        .map(Peer::name)
+        .toList();
+  }
+}

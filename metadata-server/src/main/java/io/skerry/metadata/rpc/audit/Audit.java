@@ -1,0 +1,179 @@
+package io.skerry.metadata.rpc.audit;
+
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.skerry.daemon.config.AuditLevel;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.Glance;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.FeedServiceGrpc;
+import io.skerry.proto.rpc.LockServiceGrpc;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.TrashServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.UnreadableRequests;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The audit log: who did what from where, and what came of it. As an interceptor, in front of all
+/// others, it writes every denied call, and calls on files as far as that is wanted; handlers write
+/// what changes the cluster.
+public final class Audit implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger("audit");
+
+  private static final String MAY_BE_DONE = "; it may be done all the same";
+  private static final Set<String> ON_FILES =
+      Set.of(
+          NamespaceServiceGrpc.SERVICE_NAME,
+          AttributeServiceGrpc.SERVICE_NAME,
+          TrashServiceGrpc.SERVICE_NAME,
+          LockServiceGrpc.SERVICE_NAME,
+          FeedServiceGrpc.SERVICE_NAME);
+
+  private final AuditLevel level;
+
+  public Audit(AuditLevel level) {
+    this.level = level;
+  }
+
+  /// Writes one line.
+  ///
+  /// @param what the method and its subject, never a secret
+  public static void record(String who, String what, String from, String result) {
+    LOG.atInfo()
+        .addKeyValue("who", who)
+        .addKeyValue("what", what)
+        .addKeyValue("from", from)
+        .addKeyValue("result", result)
+        .log("audit");
+  }
+
+  /// Makes a change of the cluster for the caller, and writes what came of it.
+  public static <R> R change(String what, Supplier<R> body) {
+    PeerIdentity identity = Access.identity();
+    try {
+      R reply = body.get();
+      record(identity.principal(), what, Origin.address(), "done");
+      return reply;
+    } catch (Failure e) {
+      boolean open = e.code() == ErrorCode.RETRY;
+      if ((open || !e.code().retryable()) && identity.role() == Role.ADMIN) {
+        String result = e.code() + ": " + e.getMessage();
+        record(identity.principal(), what, Origin.address(), open ? result + MAY_BE_DONE : result);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public <A, B> ServerCall.Listener<A> interceptCall(
+      ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+    Watched<A, B> watched = new Watched<>(call, caller(call) + behalf(headers));
+    ServerCall.Listener<A> listener = next.startCall(watched, headers);
+    if (level == AuditLevel.ADMIN
+        || !ON_FILES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
+      return listener;
+    }
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onMessage(A message) {
+        if (UnreadableRequests.request(message).orElse(null) instanceof Message request
+            && (level == AuditLevel.ALL || AuditSubject.changes(request))) {
+          watched.subject = AuditSubject.of(request);
+        }
+        super.onMessage(message);
+      }
+
+      @Override
+      public void onCancel() {
+        watched.ended("the caller did not wait" + MAY_BE_DONE);
+        super.onCancel();
+      }
+    };
+  }
+
+  /// Whom the caller says it acts for.
+  private static String behalf(Metadata headers) {
+    byte @Nullable [] header = headers.get(Behalf.HEADER);
+    return header == null
+        ? ""
+        : Behalf.parse(header).map(claim -> " for uid " + claim.uid()).orElse(" for nobody");
+  }
+
+  private static String caller(ServerCall<?, ?> call) {
+    return PeerCertificate.of(call.getAttributes())
+        .map(it -> it.identity().map(PeerIdentity::uri).orElse("unknown certificate"))
+        .orElse("nobody");
+  }
+
+  /// A call whose end is looked at.
+  private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final String who;
+    private final AtomicBoolean written = new AtomicBoolean();
+
+    /// Of a call that is written whatever comes of it.
+    private volatile @Nullable String subject;
+
+    private volatile String done = "done";
+
+    Watched(ServerCall<A, B> call, String who) {
+      super(call);
+      this.who = who;
+    }
+
+    @Override
+    public void sendMessage(B reply) {
+      if (subject != null && reply instanceof Message message) {
+        done = AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
+      }
+      super.sendMessage(reply);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      Status.Code code = status.getCode();
+      boolean denied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
+      if (!denied && subject == null) {
+        super.close(status, trailers);
+        return;
+      }
+      String why = Optional.ofNullable(status.getDescription()).orElse(code.name());
+      // Writing waits for whoever reads the log.
+      Glance.aside(
+          () -> {
+            write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + why);
+            super.close(status, trailers);
+          });
+    }
+
+    void ended(String result) {
+      if (subject != null) {
+        write(result);
+      }
+    }
+
+    private void write(String result) {
+      if (!written.getAndSet(true)) {
+        String method = getMethodDescriptor().getFullMethodName();
+        record(
+            who, subject == null ? method : method + ' ' + subject, Origin.of(delegate()), result);
+      }
+    }
+  }
+}

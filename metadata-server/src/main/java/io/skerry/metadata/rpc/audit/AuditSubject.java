@@ -1,0 +1,105 @@
+package io.skerry.metadata.rpc.audit;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.skerry.proto.rpc.AclEntry;
+import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// What the audit log says of a call on files. It is read off the fields of its messages, so that
+/// no new call is forgotten; only kinds of fields that are named here get there, never contents,
+/// values of attributes, handles or keys.
+final class AuditSubject {
+  /// Of fields that are no files, lists or flags.
+  private static final Set<String> TOLD =
+      Set.of(
+          "namespace",
+          "inode",
+          "mode",
+          "owner",
+          "group",
+          "size",
+          "name",
+          "target",
+          "number",
+          "numbers");
+
+  /// Of one value; a longer one loses its middle, so that it can push nothing else out of the line.
+  private static final int CHARACTERS_MAX = 2_048;
+
+  /// A request with more values of one field is refused.
+  private static final int VALUES_MAX = 1_000;
+
+  private AuditSubject() {}
+
+  /// Whether a request is numbered, as all are that change something.
+  static boolean changes(Message request) {
+    return request.getDescriptorForType().getFields().stream()
+        .anyMatch(
+            field ->
+                field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                    && field.getMessageType().equals(RequestId.getDescriptor()));
+  }
+
+  /// `source=/demo/a target=/demo/#17/b`, where `#17` is an inode.
+  static String of(Message request) {
+    List<String> words = new ArrayList<>();
+    for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
+      String name = field.getKey().getName();
+      List<?> values = field.getValue() instanceof List<?> many ? many : List.of(field.getValue());
+      values.stream()
+          .limit(VALUES_MAX)
+          .flatMap(value -> text(name, value).stream())
+          .forEach(text -> words.add(name + '=' + shortened(text)));
+    }
+    return String.join(" ", words);
+  }
+
+  private static Optional<String> text(String field, Object value) {
+    return switch (value) {
+      case FileRef file -> Optional.of(path(file));
+      case AclEntry entry ->
+          Optional.of(
+              "%s:%s:%d".formatted(entry.getTag(), escaped(entry.getName()), entry.getRights()));
+      case Boolean flag -> Optional.of(flag.toString());
+      case Integer mode when field.equals("mode") -> Optional.of("0" + Integer.toOctalString(mode));
+      case String _, Number _ when TOLD.contains(field) -> Optional.of(escaped(value.toString()));
+      default -> Optional.empty();
+    };
+  }
+
+  private static String shortened(String text) {
+    int half = CHARACTERS_MAX / 2;
+    return text.length() <= CHARACTERS_MAX
+        ? text
+        : text.substring(0, half) + "#..." + text.substring(text.length() - half);
+  }
+
+  private static String path(FileRef file) {
+    StringBuilder path = new StringBuilder("/").append(escaped(file.getNamespace()));
+    if (file.getBase() != 0) {
+      path.append("/#").append(file.getBase());
+    }
+    file.getNamesList().forEach(name -> path.append('/').append(escaped(name)));
+    return path.toString();
+  }
+
+  /// No name can pass for another field or an inode.
+  private static String escaped(String name) {
+    return name.replace("%", "%25").replace(" ", "%20").replace("#", "%23");
+  }
+
+  /// The inode that a reply is about, by which later calls name the file.
+  static Optional<Long> inode(Message reply) {
+    FieldDescriptor field = reply.getDescriptorForType().findFieldByName("attributes");
+    return field != null && reply.getField(field) instanceof Attributes file && file.getInode() != 0
+        ? Optional.of(file.getInode())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,112 @@
+package io.skerry.metadata.rpc.auth;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.batch.ForeseenName;
+import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.group.PerGroup;
+import io.skerry.metadata.group.SessionLeases;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.NamespaceRole;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/// Submits what people ask for, under their session's request number, and renews that session.
+public final class Mutations {
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+  private final GroupCalls calls;
+  private final PerGroup<SessionLeases> leases;
+  private final InstantSource clock;
+
+  public Mutations(GroupCalls calls, PerGroup<SessionLeases> leases, InstantSource clock) {
+    this.calls = calls;
+    this.leases = leases;
+    this.clock = clock;
+  }
+
+  /// @throws Failure if the command was rejected or refused
+  public GroupCalls.Applied submit(
+      GroupReplica replica, Caller caller, RequestId id, Command command) {
+    Scopes.requirePermitted(replica, command);
+    RequestKey request = Translation.request(id);
+    GroupCalls.Applied applied =
+        calls.submit(
+            replica,
+            new Submission(caller, Optional.of(request), command, foreseen(replica, caller, id)));
+    var _ = leases(replica).renew(request.session());
+    return applied;
+  }
+
+  /// Submits and answers the call when the command is applied, without a thread that waits.
+  public <R> void submit(Order order, Answers.Open<R> call, GroupCalls.Reply<R> reply) {
+    Scopes.requirePermitted(order.replica(), order.command());
+    if (!Scopes.harmless(order.command())) {
+      order.place().require(order.caller(), NamespaceRole.WRITER);
+    }
+    RequestKey request = Translation.request(order.id());
+    calls.submit(
+        order.replica(),
+        new Submission(
+            order.caller(),
+            Optional.of(request),
+            order.command(),
+            foreseen(order.replica(), order.caller(), order.id())),
+        call,
+        (applied, view) -> {
+          var _ = leases(order.replica()).renew(request.session());
+          return reply.make(applied, view);
+        });
+  }
+
+  /// Takes back what the sender has forgotten because of his change, and answers what he has noted.
+  private static Optional<ForeseenName> foreseen(
+      GroupReplica replica, Caller caller, RequestId id) {
+    Foreseen told = id.getForeseen();
+    long lease = told.getDelegationLease();
+    if (lease == 0 || !replica.delegations().owned(lease, caller.sessionOwner())) {
+      return Optional.empty();
+    }
+    for (Delegated one : told.getReturnedList()) {
+      replica.delegations().returned(lease, one.getNumber(), one.getInodesList());
+    }
+    return told.getDirectory() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new ForeseenName(
+                lease, Translation.inode(told.getDirectory()), Translation.name(told.getName())));
+  }
+
+  /// What somebody asks to be done in a namespace.
+  public record Order(Access.Place place, Caller caller, RequestId id, Command command) {
+    GroupReplica replica() {
+      return place.replica();
+    }
+  }
+
+  /// Submits a command that no session is needed for.
+  public GroupCalls.Applied submitFree(GroupReplica replica, Caller caller, Command command) {
+    return calls.submit(replica, new Submission(caller, Optional.empty(), command));
+  }
+
+  public SessionLeases leases(GroupReplica replica) {
+    return leases.of(replica);
+  }
+
+  public long nowMillis() {
+    return clock.millis();
+  }
+
+  public long nowNanos() {
+    Instant now = clock.instant();
+    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
+  }
+}

@@ -1,0 +1,226 @@
+package io.skerry.metadata.rpc.fs;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
+import io.skerry.metadata.command.fs.SetAcl;
+import io.skerry.metadata.command.fs.SetExtendedAttribute;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ExtendedAttribute;
+import io.skerry.metadata.query.ReadAcl;
+import io.skerry.metadata.query.ReadExtendedAttributes;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.PosixNames;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.AclRules;
+import io.skerry.proto.rpc.AclEntry;
+import io.skerry.proto.rpc.AclTag;
+import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.GetAclReply;
+import io.skerry.proto.rpc.GetAclRequest;
+import io.skerry.proto.rpc.GetExtendedAttributeReply;
+import io.skerry.proto.rpc.GetExtendedAttributeRequest;
+import io.skerry.proto.rpc.ListExtendedAttributesReply;
+import io.skerry.proto.rpc.ListExtendedAttributesRequest;
+import io.skerry.proto.rpc.RemoveExtendedAttributeRequest;
+import io.skerry.proto.rpc.SetAclRequest;
+import io.skerry.proto.rpc.SetExtendedAttributeRequest;
+import io.skerry.proto.rpc.StatReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Extended attributes and access control lists over the wire.
+public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
+  private final Access access;
+  private final DelegatedReads reads;
+  private final Mutations mutations;
+  private final FileCalls files;
+
+  /// @param grants for the handles of open files
+  public AttributeHandlers(Access access, GroupCalls calls, Mutations mutations, Grants grants) {
+    this.access = access;
+    this.reads = new DelegatedReads(calls);
+    this.mutations = mutations;
+    this.files = new FileCalls(access, mutations, grants.readHandles());
+  }
+
+  @Override
+  public void listExtendedAttributes(
+      ListExtendedAttributesRequest request, StreamObserver<ListExtendedAttributesReply> observer) {
+    Answers.send(
+        observer,
+        "ListExtendedAttributes",
+        () -> {
+          Optional<Duration> staleness =
+              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
+          ReadExtendedAttributes query =
+              new ReadExtendedAttributes(ask.caller(), ask.target(), Optional.empty());
+          return reads.read(
+              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              (view, index) -> {
+                ListExtendedAttributesReply.Builder reply =
+                    ListExtendedAttributesReply.newBuilder().setIndex(index);
+                for (ExtendedAttribute row : query.answer(view)) {
+                  reply.addNames(row.name());
+                }
+                return reply.build();
+              },
+              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+        });
+  }
+
+  @Override
+  public void getExtendedAttribute(
+      GetExtendedAttributeRequest request, StreamObserver<GetExtendedAttributeReply> observer) {
+    Answers.send(
+        observer,
+        "GetExtendedAttribute",
+        () -> {
+          Optional<Duration> staleness =
+              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
+          ReadExtendedAttributes query =
+              new ReadExtendedAttributes(
+                  ask.caller(), ask.target(), Optional.of(request.getName()));
+          return reads.read(
+              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              (view, index) ->
+                  GetExtendedAttributeReply.newBuilder()
+                      .setValue(ByteString.copyFrom(query.answer(view).getFirst().value()))
+                      .setIndex(index)
+                      .build(),
+              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+        });
+  }
+
+  @Override
+  public void setExtendedAttribute(
+      SetExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
+    files.changed(
+        observer,
+        "SetExtendedAttribute",
+        new FileCalls.Asked(request.getId(), request.getFile()),
+        ask ->
+            new SetExtendedAttribute(
+                mutations.nowNanos(),
+                ask.caller(),
+                ask.target(),
+                request.getName(),
+                request.getValue().toByteArray(),
+                when(request)));
+  }
+
+  private static SetExtendedAttribute.When when(SetExtendedAttributeRequest request) {
+    if (request.getCreate() && request.getReplace()) {
+      throw Translation.invalid("an attribute cannot be both created and replaced");
+    }
+    return request.getCreate()
+        ? SetExtendedAttribute.When.ABSENT
+        : request.getReplace()
+            ? SetExtendedAttribute.When.PRESENT
+            : SetExtendedAttribute.When.ALWAYS;
+  }
+
+  @Override
+  public void removeExtendedAttribute(
+      RemoveExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
+    files.changed(
+        observer,
+        "RemoveExtendedAttribute",
+        new FileCalls.Asked(request.getId(), request.getFile()),
+        ask ->
+            new RemoveExtendedAttribute(
+                mutations.nowNanos(), ask.caller(), ask.target(), request.getName()));
+  }
+
+  @Override
+  public void getAcl(GetAclRequest request, StreamObserver<GetAclReply> observer) {
+    Answers.send(observer, "GetAcl", () -> acl(request));
+  }
+
+  private GetAclReply acl(GetAclRequest request) {
+    Optional<Duration> staleness =
+        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+    FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
+    FileTarget target = ask.target();
+    RootRows rows = access.rows();
+    return reads.read(
+        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+        (view, index) -> {
+          ReadAcl.Lists lists = new ReadAcl(ask.caller(), target).answer(view);
+          GetAclReply.Builder reply =
+              GetAclReply.newBuilder()
+                  .setAttributes(Replies.attributes(lists.inode(), rows))
+                  .setIndex(index);
+          lists.access().forEach(entry -> reply.addAccess(entry(entry, rows)));
+          lists.defaults().forEach(entry -> reply.addDefaults(entry(entry, rows)));
+          return reply.build();
+        },
+        (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+  }
+
+  private static AclEntry entry(Acl.Entry entry, RootRows rows) {
+    AclEntry.Builder message =
+        AclEntry.newBuilder()
+            .setTag(AclTag.forNumber(entry.tag().number()))
+            .setRights(entry.rights())
+            .setId(entry.id());
+    if (entry.tag() == Acl.Tag.USER) {
+      message.setName(rows.userName(entry.id()));
+    } else if (entry.tag() == Acl.Tag.GROUP) {
+      message.setName(rows.groupName(entry.id()));
+    }
+    return message.build();
+  }
+
+  @Override
+  public void setAcl(SetAclRequest request, StreamObserver<StatReply> observer) {
+    files.changed(
+        observer,
+        "SetAcl",
+        new FileCalls.Asked(request.getId(), request.getFile()),
+        ask ->
+            new SetAcl(
+                mutations.nowNanos(),
+                ask.caller(),
+                ask.target(),
+                request.getByDefault(),
+                entries(request.getEntriesList())));
+  }
+
+  private List<Acl.Entry> entries(List<AclEntry> messages) {
+    if (messages.size() > AclRules.ENTRIES_MAX) {
+      throw Translation.invalid("an ACL has at most " + AclRules.ENTRIES_MAX + " entries");
+    }
+    PosixNames names = new PosixNames(access);
+    List<Acl.Entry> entries = new ArrayList<>(messages.size());
+    for (AclEntry message : messages) {
+      Acl.Tag tag = tag(message.getTagValue());
+      int id =
+          switch (tag) {
+            case USER -> names.uid(message.getName());
+            case GROUP -> names.gid(message.getName());
+            case OWNER, OWNING_GROUP, MASK, OTHER -> 0;
+          };
+      entries.add(new Acl.Entry(tag, id, message.getRights()));
+    }
+    return entries;
+  }
+
+  private static Acl.Tag tag(int number) {
+    try {
+      return Acl.Tag.ofNumber(number);
+    } catch (IllegalArgumentException e) {
+      throw Translation.invalid("no kind of ACL entry " + number);
+    }
+  }
+}

@@ -1,0 +1,346 @@
+package io.skerry.metadata.rpc.fs;
+
+import io.skerry.metadata.command.fs.CloneFile;
+import io.skerry.metadata.command.fs.CloneRange;
+import io.skerry.metadata.command.fs.CloneTree;
+import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.Concatenate;
+import io.skerry.metadata.command.fs.CreateFile;
+import io.skerry.metadata.command.fs.OpenForWrite;
+import io.skerry.metadata.command.session.AllocateChunks;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.rpc.AllocateChunksReply;
+import io.skerry.proto.rpc.AllocateChunksRequest;
+import io.skerry.proto.rpc.CloneFileRequest;
+import io.skerry.proto.rpc.CloneRangeRequest;
+import io.skerry.proto.rpc.CloneTreeReply;
+import io.skerry.proto.rpc.CloneTreeRequest;
+import io.skerry.proto.rpc.CommitFileRequest;
+import io.skerry.proto.rpc.ConcatenateRequest;
+import io.skerry.proto.rpc.CreateFileRequest;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.FirstContent;
+import io.skerry.proto.rpc.Jump;
+import io.skerry.proto.rpc.OpenForWriteRequest;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.WriteHandleReply;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/// The calls behind writing a file: handles with keys and write grants, more chunks, and the commit
+/// that makes them visible.
+public final class ContentCalls {
+  /// Chunks of one commit; a larger file is committed in pieces.
+  private static final int COMMIT_CHUNKS_MAX = 2_048;
+
+  private final Access access;
+  private final Mutations mutations;
+  private final FileCalls files;
+  private final KeyRing keys;
+  private final Grants grants;
+  private final Replies replies;
+  private final SecureRandom random = new SecureRandom();
+
+  public ContentCalls(Access access, Mutations mutations, KeyRing keys, Grants grants) {
+    this.access = access;
+    this.mutations = mutations;
+    this.files = new FileCalls(access, mutations, grants.readHandles());
+    this.keys = keys;
+    this.grants = grants;
+    this.replies = new Replies(keys, grants);
+  }
+
+  void createFile(CreateFileRequest request, Answers.Open<WriteHandleReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getFile());
+    CreateFile command =
+        new CreateFile(
+            mutations.nowNanos(),
+            ask.caller(),
+            ask.target(),
+            Translation.mode(request.getMode(), request.getUmask()),
+            start(request, ask.place()));
+    handle(ask, new FileCalls.Wanted(request.getId(), command), call);
+  }
+
+  private CreateFile.Start start(CreateFileRequest request, Access.Place place) {
+    RequestId id = request.getId();
+    if (!request.hasContent()) {
+      return new CreateFile.Empty(
+          keys.newFileKey(place.namespace()), demand(id, request.getChunks()));
+    }
+    if (request.getChunks() != 0) {
+      throw Translation.invalid("a file that is made with its content gets no chunks");
+    }
+    FirstContent content = request.getContent();
+    return new CreateFile.Content(
+        id.getSession(),
+        content.getKey(),
+        newChunks(content.getChunksList(), place),
+        content.getMtimeNanos());
+  }
+
+  void openForWrite(OpenForWriteRequest request, Answers.Open<WriteHandleReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getFile());
+    OpenForWrite command =
+        new OpenForWrite(
+            mutations.nowNanos(),
+            ask.caller(),
+            ask.target(),
+            keys.newFileKey(ask.place().namespace()),
+            demand(request.getId(), request.getChunks()));
+    handle(ask, new FileCalls.Wanted(request.getId(), command), call);
+  }
+
+  private void handle(
+      FileCalls.Ask ask, FileCalls.Wanted wanted, Answers.Open<WriteHandleReply> call) {
+    files.submit(
+        ask,
+        wanted,
+        call,
+        (applied, view) ->
+            replies.writeHandle(
+                view,
+                ask.place(),
+                ask.caller(),
+                applied,
+                new Replies.Writer(wanted.id().getSession(), access.rows())));
+  }
+
+  void allocateChunks(AllocateChunksRequest request, Answers.Open<AllocateChunksReply> call) {
+    Access.Place place = access.place(request.getNamespace());
+    Caller caller = access.caller();
+    boolean small = request.getSmall() || request.getKeys() > 0;
+    ChunkDemand demand =
+        demand(request.getId(), request.getChunks(), request.getAvoidNodesList(), small);
+    Namespace namespace = place.namespace();
+    List<WrappedKey> newKeys =
+        Stream.generate(() -> keys.newFileKey(namespace))
+            .limit(Translation.chunks(request.getKeys()))
+            .toList();
+    AllocateChunks command = new AllocateChunks(caller, namespace.id(), demand, newKeys);
+    mutations.submit(
+        new Mutations.Order(place, caller, request.getId(), command),
+        call,
+        (applied, view) -> {
+          Replies.Writer writer = new Replies.Writer(request.getId().getSession(), access.rows());
+          Replies.Handout handout =
+              replies.handout(view, applied.outcome().chunks(), caller, writer);
+          return AllocateChunksReply.newBuilder()
+              .addAllGrants(handout.grants())
+              .addAllNodes(handout.nodes())
+              .addAllKeys(replies.keys(view, namespace, applied.outcome().ids()))
+              .setMinCopies(namespace.policy().minCopies())
+              .setInlineBytes(place.inlineRoom().fileBytesMax(view, namespace.policy()))
+              .setCompression(namespace.policy().compression().number())
+              .setBlockBytes(namespace.policy().blockBytes())
+              .setChunkBytes(namespace.policy().chunkBytes())
+              .build();
+        });
+  }
+
+  void commitFile(CommitFileRequest request, Answers.Open<StatReply> call) {
+    Access.Place place = access.place(request.getNamespace());
+    Caller caller = access.caller();
+    CommitFile command =
+        new CommitFile(
+            mutations.nowNanos(),
+            caller,
+            request.getId().getSession(),
+            place.namespace().id(),
+            Translation.inode(request.getInode()),
+            request.getKey(),
+            newChunks(request.getChunksList(), place),
+            where(request),
+            given(request),
+            request.getIfVersion());
+    mutations.submit(
+        new Mutations.Order(place, caller, request.getId(), command),
+        call,
+        (applied, view) -> {
+          if (request.getCloses()) {
+            place
+                .replica()
+                .holds()
+                .closed(place.namespace().id(), command.inode(), request.getId().getSession());
+          }
+          if (request.getNeedsName()) {
+            requireName(view, command);
+          }
+          return files.stat(place, applied, view).toBuilder()
+              .setCommittedVersion(applied.outcome().ids().get(1))
+              .build();
+        });
+  }
+
+  private static void requireName(StateReader view, CommitFile command) {
+    PathWalk walk = new PathWalk(view, command.caller());
+    if (view.get(Inode.key(command.namespace(), command.inode())).filter(walk::named).isEmpty()) {
+      throw new Failure(ErrorCode.STALE, "it was removed while it was written");
+    }
+  }
+
+  private static CommitFile.Given given(CommitFileRequest request) {
+    return new CommitFile.Given(
+        request.hasMode()
+            ? OptionalInt.of(Translation.mode(request.getMode()))
+            : OptionalInt.empty(),
+        request.getAtimeNanos(),
+        request.getMtimeNanos());
+  }
+
+  private static CommitFile.Where where(CommitFileRequest request) {
+    if (request.getReplace() && request.getAppend()) {
+      throw Translation.invalid("a commit cannot both replace and append");
+    }
+    return request.getAppend()
+        ? CommitFile.Where.APPENDED
+        : request.getReplace() ? CommitFile.Where.INSTEAD : CommitFile.Where.OVER;
+  }
+
+  void cloneFile(CloneFileRequest request, Answers.Open<StatReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getSource());
+    CloneFile command =
+        new CloneFile(
+            mutations.nowNanos(),
+            ask.caller(),
+            ask.target(),
+            files.second(request.getTarget(), request.getSource(), ask),
+            Translation.mode(request.getMode(), request.getUmask()),
+            keys.newFileKey(ask.place().namespace()));
+    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+  }
+
+  void cloneTree(CloneTreeRequest request, Answers.Open<CloneTreeReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getSource());
+    Namespace namespace = ask.place().namespace();
+    // The first one is made here, where it can be said why there are none.
+    Iterator<WrappedKey> newKeys =
+        Stream.iterate(keys.newFileKey(namespace), made -> keys.newFileKey(namespace)).iterator();
+    CloneTree command =
+        new CloneTree(
+            mutations.nowNanos(),
+            ask.caller(),
+            ask.target(),
+            files.second(request.getTarget(), request.getSource(), ask),
+            Translation.mode(0, request.getUmask()).umask(),
+            request.getKeepTimes(),
+            newKeys::next);
+    files.submit(
+        ask,
+        new FileCalls.Wanted(request.getId(), command),
+        call,
+        (applied, view) -> {
+          List<Long> made = applied.outcome().ids();
+          return CloneTreeReply.newBuilder()
+              .setDirectory(files.stat(ask.place(), applied, view))
+              .setFiles(made.get(2).intValue())
+              .setDirectories(made.get(3).intValue())
+              .setOthers(made.get(4).intValue())
+              .setBytes(made.get(5))
+              .build();
+        });
+  }
+
+  void cloneRange(CloneRangeRequest request, Answers.Open<StatReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getSource());
+    CloneRange command =
+        new CloneRange(
+            mutations.nowNanos(),
+            ask.caller(),
+            ask.target(),
+            Translation.size(request.getOffset()),
+            Translation.size(request.getLength()),
+            files.second(request.getTarget(), request.getSource(), ask),
+            Translation.size(request.getTargetOffset()),
+            request.getId().getSession());
+    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+  }
+
+  void concatenate(ConcatenateRequest request, Answers.Open<StatReply> call) {
+    FileCalls.Ask ask = files.resolve(request.getFile());
+    if (request.getSourcesCount() > Concatenate.SOURCES_MAX) {
+      throw Translation.invalid("at most " + Concatenate.SOURCES_MAX + " files at once");
+    }
+    List<FileTarget> sources = new ArrayList<>(request.getSourcesCount());
+    for (FileRef source : request.getSourcesList()) {
+      sources.add(files.second(source, request.getFile(), ask));
+    }
+    Concatenate command =
+        new Concatenate(mutations.nowNanos(), ask.caller(), ask.target(), sources);
+    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+  }
+
+  private void changed(FileCalls.Ask ask, FileCalls.Wanted wanted, Answers.Open<StatReply> call) {
+    files.submit(ask, wanted, call, (applied, view) -> files.stat(ask.place(), applied, view));
+  }
+
+  public List<NewChunk> newChunks(List<io.skerry.proto.rpc.NewChunk> shown, Access.Place place) {
+    if (shown.size() > COMMIT_CHUNKS_MAX) {
+      throw Translation.invalid("a commit has at most " + COMMIT_CHUNKS_MAX + " chunks");
+    }
+    List<NewChunk> chunks = new ArrayList<>(shown.size());
+    for (io.skerry.proto.rpc.NewChunk chunk : shown) {
+      long offset = Translation.size(chunk.getOffset());
+      ChunkId id = Translation.chunk(chunk.getChunk());
+      NewChunk whole =
+          chunk.getSealed().isEmpty()
+              ? new NewChunk(
+                  offset,
+                  id,
+                  chunk.getLength(),
+                  grants.verified(chunk.getReceiptsList(), access.rows()))
+              : new NewChunk(offset, id, chunk.getLength(), inline(chunk, place));
+      chunks.add(whole.withJumps(chunk.getJumpsList().stream().map(ContentCalls::jump).toList()));
+    }
+    return chunks;
+  }
+
+  private static NewChunk.Jump jump(Jump shown) {
+    return new NewChunk.Jump(shown.getChunkOffset(), Translation.size(shown.getOffset()));
+  }
+
+  private static NewChunk.Inline inline(io.skerry.proto.rpc.NewChunk chunk, Access.Place place) {
+    if (chunk.getReceiptsCount() > 0) {
+      throw Translation.invalid("a chunk comes with its bytes or with receipts, not with both");
+    }
+    return new NewChunk.Inline(
+        chunk.getSealed().toByteArray(), chunk.getChecksum(), place.inlineRoom());
+  }
+
+  /// Of who opens a file: nobody knows yet how large it becomes.
+  private ChunkDemand demand(RequestId id, int chunks) {
+    return demand(id, chunks, List.of(), /* small= */ true);
+  }
+
+  private ChunkDemand demand(RequestId id, int chunks, List<Integer> avoid, boolean small) {
+    return new ChunkDemand(
+        id.getSession(),
+        Translation.chunks(chunks),
+        random.nextLong(),
+        avoid,
+        access.rows().mapVersion(),
+        small);
+  }
+}

@@ -1,0 +1,248 @@
+package io.skerry.metadata.rpc.fs;
+
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.coordination.delegation.Client;
+import io.skerry.metadata.coordination.delegation.DelegationTable;
+import io.skerry.metadata.coordination.delegation.Holder;
+import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Roles;
+import io.skerry.metadata.model.Session;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.MayWait;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.DelegateReply;
+import io.skerry.proto.rpc.DelegateRequest;
+import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationBegin;
+import io.skerry.proto.rpc.DelegationBegun;
+import io.skerry.proto.rpc.DelegationRecall;
+import io.skerry.proto.rpc.DelegationRenewal;
+import io.skerry.proto.rpc.DelegationRenewed;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client that keeps answers in memory: begins and renews its lease, and passes on what is
+/// asked back. The client's messages come one after the other; recalls go out at any time. Who the
+/// caller is gets checked with each renewal, as with every other call.
+final class DelegationStream implements StreamObserver<DelegateRequest>, Holder {
+  private static final Logger LOG = LoggerFactory.getLogger(DelegationStream.class);
+
+  private final Access access;
+  private final GroupCalls calls;
+  private final StreamObserver<DelegateReply> answers;
+  private boolean closed;
+  private volatile Optional<Begun> begun = Optional.empty();
+
+  /// Group 0 as of the last renewal.
+  private volatile Optional<RootRows> judged = Optional.empty();
+
+  private record Begun(GroupReplica replica, String namespace, long lease) {
+    DelegationTable table() {
+      return replica.delegations();
+    }
+  }
+
+  DelegationStream(Access access, GroupCalls calls, StreamObserver<DelegateReply> answers) {
+    this.access = access;
+    this.calls = calls;
+    this.answers = answers;
+  }
+
+  @Override
+  public void onNext(DelegateRequest message) {
+    try {
+      take(message);
+    } catch (MayWait.Elsewhere e) {
+      Runnable again = Context.current().wrap(() -> onNext(message));
+      Thread.ofVirtual().name("Delegate").start(again);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void take(DelegateRequest message) {
+    switch (message.getWhatCase()) {
+      case BEGIN -> begin(message.getBegin());
+      case RENEW -> renew(message.getRenew(), must());
+      case GIVEN_BACK -> must().table().givenBack(must().lease(), message.getGivenBack());
+      case WHAT_NOT_SET -> throw Translation.invalid("a message of Delegate says nothing");
+    }
+  }
+
+  private Begun must() {
+    return begun.orElseThrow(() -> Translation.invalid("Delegate begins with a session"));
+  }
+
+  private void begin(DelegationBegin message) {
+    if (begun.isPresent()) {
+      throw Translation.invalid("Delegate begins once");
+    }
+    Access.Place place = access.place(message.getNamespace());
+    Caller caller = access.caller();
+    requireSession(place.replica(), caller, message.getSession());
+    requireLease(place.replica());
+    judged = Optional.of(access.rows());
+    Client holder =
+        new Client(place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
+    OptionalLong lease = place.replica().delegations().begin(holder);
+    if (lease.isEmpty()) {
+      throw new Failure(
+          ErrorCode.BUSY, "no lease now: too many clients, or the session has one or is ending");
+    }
+    begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
+    try {
+      requireSession(place.replica(), caller, message.getSession());
+    } catch (Failure e) {
+      place.replica().delegations().end(lease.getAsLong());
+      throw e;
+    }
+    send(
+        DelegateReply.newBuilder()
+            .setBegun(
+                DelegationBegun.newBuilder()
+                    .setLease(lease.getAsLong())
+                    .setLeaseMillis((int) DelegationTable.LEASE.toMillis()))
+            .build());
+  }
+
+  private void requireSession(GroupReplica replica, Caller caller, long session) {
+    boolean own =
+        calls.readApplied(
+            replica,
+            view ->
+                view.get(Session.key(session))
+                    .filter(caller::owns)
+                    .filter(Session::delegations)
+                    .isPresent());
+    if (!own) {
+      throw new Failure(
+          ErrorCode.SESSION_LOST, "session " + session + " has ended or is not for delegations");
+    }
+  }
+
+  /// Another leader changes nothing before a lease that began now has run out (ADR 0083).
+  private static void requireLease(GroupReplica replica) {
+    if (!replica.vouches()) {
+      throw new Failure(
+          ErrorCode.NOT_LEADER,
+          "this server does not lead group " + replica.group() + " under a lease now",
+          replica.leaderAddress().orElse(""));
+    }
+  }
+
+  private void renew(DelegationRenewal message, Begun lease) {
+    for (Delegated forgotten : message.getReturnedList()) {
+      lease.table().returned(lease.lease(), forgotten.getNumber(), forgotten.getInodesList());
+    }
+    Caller caller = access.caller();
+    Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
+    new Access.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
+    requireSameRights(caller, lease.namespace());
+    if (answers instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
+      return; // answers would pile up here for a client that reads none
+    }
+    if (!lease.replica().vouches()) {
+      return; // the next renewal may find a lease again
+    }
+    switch (lease.table().renew(lease.lease())) {
+      case RENEWED ->
+          send(
+              DelegateReply.newBuilder()
+                  .setRenewed(DelegationRenewed.newBuilder().setClock(message.getClock()))
+                  .build());
+      case LATER -> LOG.debug("a client renews before it has given back what was asked for");
+      case OVER -> over();
+    }
+  }
+
+  /// Nobody knows here for whom a client keeps answers. So one that may act for others begins anew
+  /// when anybody's rights change in group 0, where no inode shows it (ADR 0124).
+  private void requireSameRights(Caller caller, String namespace) {
+    RootRows before = judged.orElseThrow();
+    RootRows now = access.rows();
+    boolean acts =
+        caller.superuser()
+            || before.userOf(caller.uid()).filter(it -> !it.actsFor().isEmpty()).isPresent();
+    if (acts
+        && !(now.sameUsers(before) && roles(now, namespace).equals(roles(before, namespace)))) {
+      throw new Failure(ErrorCode.RETRY, "rights of users have changed");
+    }
+    judged = Optional.of(now);
+  }
+
+  private static Optional<Roles> roles(RootRows rows, String namespace) {
+    return rows.namespace(namespace).map(Namespace::roles);
+  }
+
+  @Override
+  public void recall(long number, List<Long> inodes) {
+    send(
+        DelegateReply.newBuilder()
+            .setRecall(DelegationRecall.newBuilder().setNumber(number).addAllInodes(inodes))
+            .build());
+  }
+
+  @Override
+  public void over() {
+    fail(new Failure(ErrorCode.RETRY, "the lease for answers in memory is over"));
+  }
+
+  /// The connection is gone. What the client has in memory it may use until its lease runs out.
+  @Override
+  public synchronized void onError(Throwable cause) {
+    closed = true;
+  }
+
+  /// The client has forgotten everything.
+  @Override
+  public void onCompleted() {
+    begun.ifPresent(it -> it.table().end(it.lease()));
+    close(Optional.empty());
+  }
+
+  private synchronized void send(DelegateReply message) {
+    if (closed) {
+      return;
+    }
+    try {
+      answers.onNext(message);
+    } catch (StatusRuntimeException | IllegalStateException e) {
+      LOG.debug("a client that keeps answers has gone", e);
+      closed = true;
+    }
+  }
+
+  private void fail(RuntimeException failure) {
+    close(Optional.of(failure));
+  }
+
+  private synchronized void close(Optional<RuntimeException> failure) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      if (failure.isPresent()) {
+        answers.onError(Answers.translate(failure.get(), "Delegate"));
+      } else {
+        answers.onCompleted();
+      }
+    } catch (StatusRuntimeException | IllegalStateException e) {
+      LOG.debug("a client that keeps answers has gone", e);
+    }
+  }
+}

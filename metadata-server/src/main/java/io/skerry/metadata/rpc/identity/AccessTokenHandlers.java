@@ -1,0 +1,207 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.command.identity.CreateAccessToken;
+import io.skerry.metadata.command.identity.RevokeAccessToken;
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.audit.Origin;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.AccessTokenInfo;
+import io.skerry.proto.rpc.AccessTokenServiceGrpc;
+import io.skerry.proto.rpc.CreateAccessTokenReply;
+import io.skerry.proto.rpc.CreateAccessTokenRequest;
+import io.skerry.proto.rpc.ListAccessTokensReply;
+import io.skerry.proto.rpc.ListAccessTokensRequest;
+import io.skerry.proto.rpc.RevokeAccessTokenReply;
+import io.skerry.proto.rpc.RevokeAccessTokenRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.ShownToken;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Access tokens over the wire (ADR 0040). Who came with a token himself may only give that one
+/// back: a stolen token makes no others.
+public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessTokenServiceImplBase {
+  private static final Duration VALID_DEFAULT = Duration.ofDays(1);
+  private static final Duration VALID_MAX = Duration.ofDays(30);
+  private static final int LISTED_MAX = 10_000;
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+
+  private final Access access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final Voters voters;
+
+  public AccessTokenHandlers(
+      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.keys = keys;
+    this.voters = voters;
+  }
+
+  @Override
+  public void createAccessToken(
+      CreateAccessTokenRequest request, StreamObserver<CreateAccessTokenReply> observer) {
+    Answers.send(
+        observer, "CreateAccessToken", () -> create(request, access.root(), access.caller()));
+  }
+
+  private CreateAccessTokenReply create(
+      CreateAccessTokenRequest request, GroupReplica root, Caller caller) {
+    if (shownToken().isPresent()) {
+      throw new Failure(
+          ErrorCode.ROLE_REFUSED, "an access token makes no others; use a certificate of your own");
+    }
+    User user = user(request.getUser());
+    RequestKey key = Translation.request(request.getId());
+    byte[] secret =
+        keys.tokenSecret(access.rows().macSecrets(), key.session() + "|" + key.number());
+    String hash = HexFormat.of().formatHex(JoinHandlers.sha256(secret));
+    Duration valid =
+        request.getValidSeconds() == 0
+            ? VALID_DEFAULT
+            : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
+    if (valid.compareTo(VALID_MAX) > 0) {
+      throw Translation.invalid(
+          "an access token is valid for at most " + VALID_MAX.toDays() + " days");
+    }
+    TokenScope scope = new TokenScope(request.getReadOnly(), request.getNamespace());
+    if (!scope.namespace().isEmpty()
+        && access.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
+      throw new Failure(ErrorCode.NOT_FOUND, "no namespace \"" + scope.namespace() + '"');
+    }
+    long now = mutations.nowMillis();
+    AccessToken token =
+        new AccessToken(user.uid(), hash, now, now + valid.toMillis(), request.getNote(), scope);
+    mutations.submit(
+        root, caller, request.getId(), new CreateAccessToken(caller, user.name(), token));
+    // Of a repeated request the first one counts.
+    AccessToken made =
+        calls
+            .readApplied(root, view -> view.get(token.key()))
+            .orElseThrow(() -> new Failure(ErrorCode.STALE, "the token was revoked since"));
+    record("CreateAccessToken", user, made.id());
+    JoinToken place =
+        new JoinToken(
+            voters.cluster(),
+            voters.authorityFingerprint(),
+            voters.joinAddresses(),
+            Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
+    return CreateAccessTokenReply.newBuilder()
+        .setToken(new io.skerry.transport.security.AccessToken(user.name(), place).text())
+        .setInfo(info(made, user))
+        .build();
+  }
+
+  @Override
+  public void listAccessTokens(
+      ListAccessTokensRequest request, StreamObserver<ListAccessTokensReply> observer) {
+    Answers.send(
+        observer,
+        "ListAccessTokens",
+        () -> {
+          GroupReplica root = access.root();
+          access.caller();
+          User user = user(request.getUser());
+          long now = mutations.nowMillis();
+          ListAccessTokensReply.Builder reply = ListAccessTokensReply.newBuilder();
+          calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), LISTED_MAX)).stream()
+              .filter(token -> token.alive(now))
+              .filter(token -> shownToken().map(token.id()::equals).orElse(true))
+              .forEach(token -> reply.addTokens(info(token, user)));
+          return reply.build();
+        });
+  }
+
+  @Override
+  public void revokeAccessToken(
+      RevokeAccessTokenRequest request, StreamObserver<RevokeAccessTokenReply> observer) {
+    Answers.send(
+        observer, "RevokeAccessToken", () -> revoke(request, access.root(), access.caller()));
+  }
+
+  private RevokeAccessTokenReply revoke(
+      RevokeAccessTokenRequest request, GroupReplica root, Caller caller) {
+    String id = request.getToken();
+    if (!ID.matcher(id).matches()) {
+      throw Translation.invalid("not the id of an access token: \"" + id + '"');
+    }
+    if (shownToken().filter(own -> !own.equals(id)).isPresent()) {
+      throw new Failure(ErrorCode.ROLE_REFUSED, "an access token revokes no others");
+    }
+    User user = user(request.getUser());
+    mutations.submit(
+        root,
+        caller,
+        request.getId(),
+        new RevokeAccessToken(mutations.nowMillis(), caller, user.uid(), id));
+    record("RevokeAccessToken", user, id);
+    return RevokeAccessTokenReply.getDefaultInstance();
+  }
+
+  /// The refusals are written by the interceptor.
+  private static void record(String what, User user, String id) {
+    Audit.record(
+        Access.identity().principal(),
+        what + ' ' + user.name() + ' ' + id,
+        Origin.address(),
+        "done");
+  }
+
+  /// The id of the token that the caller's certificate was given for.
+  private static Optional<String> shownToken() {
+    return Optional.ofNullable(PeerCertificate.SHOWN.get())
+        .flatMap(PeerCertificate::token)
+        .map(ShownToken::id);
+  }
+
+  /// Whose tokens are meant: the caller's, or for an administrator anybody's.
+  private User user(String wanted) {
+    String own = Access.identity().name();
+    String name = wanted.isEmpty() ? own : wanted;
+    if (Access.identity().role() == Role.WORKER || Behalf.CLAIM.get() != null) {
+      throw new Failure(ErrorCode.ROLE_REFUSED, "only a user himself has to do with his tokens");
+    }
+    if (!name.equals(own)) {
+      access.admin();
+    }
+    return access
+        .find(rows -> rows.user(name))
+        .orElseThrow(() -> new Failure(ErrorCode.NOT_FOUND, "no user \"" + name + '"'));
+  }
+
+  private static AccessTokenInfo info(AccessToken token, User user) {
+    return AccessTokenInfo.newBuilder()
+        .setId(token.id())
+        .setUser(user.name())
+        .setNote(token.note())
+        .setCreatedAtMillis(token.createdAtMillis())
+        .setExpiresAtMillis(token.expiresAtMillis())
+        .setReadOnly(token.scope().readOnly())
+        .setNamespace(token.scope().namespace())
+        .build();
+  }
+}

@@ -1,0 +1,287 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.identity.RedeemToken;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.admission.FailureBudget;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.audit.Origin;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.JoinReply;
+import io.skerry.proto.rpc.JoinRequest;
+import io.skerry.proto.rpc.JoinServiceGrpc;
+import io.skerry.proto.rpc.MetadataServerInfo;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.Revocations;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Joining: a one-time token and a proof of the new key in, a certificate out. The only service
+/// that a caller without a certificate reaches, so failures are few a second.
+public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
+  private static final String PROOF_PREFIX = "skerry-join-v1";
+  private static final int SECRET_BYTES = 32;
+  private static final int KEY_BYTES_MAX = 256;
+  private static final int CURVE_BITS = 256;
+  private static final int HOSTS_MAX = 16;
+  private static final int FAILURES_PER_SECOND = 20;
+
+  private final Access access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final Voters voters;
+  private final TokenExchange exchange;
+  private final FailureBudget budget = new FailureBudget(FAILURES_PER_SECOND);
+
+  /// Refused exchanges that the audit log names; nobody is kept out by them.
+  private final FailureBudget audited = new FailureBudget(FAILURES_PER_SECOND);
+
+  public JoinHandlers(
+      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.voters = voters;
+    this.exchange = new TokenExchange(calls, mutations, keys, voters);
+  }
+
+  @Override
+  public void join(JoinRequest request, StreamObserver<JoinReply> observer) {
+    Answers.send(
+        observer,
+        "Join",
+        () -> {
+          if (budget.exhausted()) {
+            throw new Failure(ErrorCode.BUSY, "too many failed attempts to join; wait a second");
+          }
+          try {
+            JoinReply reply = admit(request);
+            Audit.record(reply.getRole() + '/' + reply.getName(), "Join", Origin.address(), "done");
+            return reply;
+          } catch (Failure e) {
+            if (!e.code().retryable()) {
+              budget.spend();
+              Audit.record("unknown", "Join", Origin.address(), "refused: " + e.getMessage());
+            }
+            throw e;
+          }
+        });
+  }
+
+  /// Not under the budget of failures: a job of a thousand tasks whose token has ended must keep
+  /// nobody else out.
+  @Override
+  public void exchange(JoinRequest request, StreamObserver<JoinReply> observer) {
+    Answers.send(
+        observer,
+        "Exchange",
+        () -> {
+          GroupReplica root = root(request);
+          String who = Role.USER.word() + '/' + request.getUser();
+          try {
+            JoinReply reply = exchange.certificate(root, request, provenKey(request));
+            Audit.record(who, "Exchange", Origin.address(), "done");
+            return reply;
+          } catch (Failure e) {
+            if (!e.code().retryable() && !audited.exhausted()) {
+              audited.spend();
+              Audit.record("unknown", "Exchange", Origin.address(), "refused: " + e.getMessage());
+            }
+            throw e;
+          }
+        });
+  }
+
+  private JoinReply admit(JoinRequest request) {
+    GroupReplica root = root(request);
+    PublicKey key = provenKey(request);
+    byte[] hash = sha256(request.getSecret().toByteArray());
+    byte[] applicant = sha256(key.getEncoded());
+    Optional<Token> found = calls.read(root, view -> view.get(Token.key(hash)));
+    Token token =
+        found
+            .filter(row -> row.openTo(applicant, mutations.nowMillis()))
+            .orElseThrow(() -> refusal(found, applicant));
+    checkHosts(request, token);
+    if (!token.role().server() && access.rows().user(token.name()).isEmpty()) {
+      throw new Failure(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
+    }
+    mutations.submitFree(
+        root, Caller.SERVICE, new RedeemToken(hash, applicant, mutations.nowMillis()));
+    Token used =
+        calls
+            .readApplied(root, view -> view.get(Token.key(hash)))
+            .filter(row -> row.use().isPresent())
+            .orElseThrow(() -> new Failure(ErrorCode.TOKEN_REFUSED, "the token has expired"));
+    return certify(root, used, key, request.getHostsList());
+  }
+
+  /// This is where a theft shows, and asking for another token is the wrong answer to it.
+  private static Failure refusal(Optional<Token> token, byte[] applicant) {
+    String why =
+        token
+            .filter(row -> row.role().server())
+            .filter(row -> row.use().filter(use -> !use.by(applicant)).isPresent())
+            .map(
+                row ->
+                    "the token is used up; if not by you, a new one does not shut the thief out:"
+                        + " first skerry node revoke "
+                        + row.name())
+            .orElse("the token is unknown, used up or expired");
+    return new Failure(ErrorCode.TOKEN_REFUSED, why);
+  }
+
+  private GroupReplica root(JoinRequest request) {
+    if (!request.getCluster().equals(voters.cluster())) {
+      throw new Failure(ErrorCode.WRONG_CLUSTER, "this is cluster " + voters.cluster());
+    }
+    GroupReplica root = access.groups().root();
+    if (!root.leading()) {
+      String join = root.leaderAddress().flatMap(voters::joinOf).orElse("");
+      throw new Failure(ErrorCode.NOT_LEADER, "this server does not lead group 0", join);
+    }
+    return root;
+  }
+
+  /// The key that the caller has shown to hold.
+  private static PublicKey provenKey(JoinRequest request) {
+    if (request.getPublicKey().size() > KEY_BYTES_MAX
+        || request.getSecret().size() != SECRET_BYTES) {
+      throw Translation.invalid("no token secret or no public key of curve P-256");
+    }
+    try {
+      byte[] encoded = request.getPublicKey().toByteArray();
+      PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
+      if (!(key instanceof ECPublicKey ec)
+          || ec.getParams().getCurve().getField().getFieldSize() != CURVE_BITS) {
+        throw Translation.invalid("the public key is not of curve P-256");
+      }
+      Signature signature = Signature.getInstance("SHA256withECDSA");
+      signature.initVerify(key);
+      signature.update(PROOF_PREFIX.getBytes(StandardCharsets.US_ASCII));
+      signature.update(request.getSecret().toByteArray());
+      signature.update(encoded);
+      if (!signature.verify(request.getProof().toByteArray())) {
+        throw new Failure(ErrorCode.TOKEN_REFUSED, "the proof is not of the key shown");
+      }
+      return key;
+    } catch (GeneralSecurityException e) {
+      throw Translation.invalid("public key or proof cannot be read");
+    }
+  }
+
+  private static void checkHosts(JoinRequest request, Token token) {
+    boolean fit =
+        request.getHostsCount() <= HOSTS_MAX
+            && request.getHostsList().stream().allMatch(CertificateAuthority::host);
+    if (token.role().server() && !fit) {
+      throw Translation.invalid(
+          "hosts must be at most " + HOSTS_MAX + " DNS names or IP addresses");
+    }
+  }
+
+  /// Whoever asks again gets the same certificate: number and time of issue follow from the row and
+  /// the question.
+  private JoinReply certify(GroupReplica root, Token token, PublicKey key, List<String> hosts) {
+    try {
+      CertificateAuthority authority = exchange.authority(root);
+      PeerIdentity identity = new PeerIdentity(voters.cluster(), token.role(), token.name());
+      CertificateAuthority.Issue issue =
+          new CertificateAuthority.Issue(serial(token, key, hosts), issued(token));
+      byte[] certificate = authority.issue(identity, key, hosts, issue).getEncoded();
+      JoinReply.Builder reply = JoinReply.newBuilder();
+      if (token.role() == Role.METADATA) {
+        tellCluster(reply);
+      }
+      return reply
+          .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
+          .setAuthority(Pem.encode("CERTIFICATE", authority.certificate().getEncoded()))
+          .setName(token.name())
+          .setRole(token.role().word())
+          .setSite(token.place().site())
+          .setRack(token.place().rack())
+          .addAllMetadataServers(voters.addresses())
+          .setServerTimeMillis(mutations.nowMillis())
+          .build();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the certificate authority cannot sign", e);
+    }
+  }
+
+  /// Who joins again after a revocation gets a certificate of after it.
+  private Instant issued(Token token) {
+    long asked = token.use().orElseThrow().atMillis();
+    long revoked =
+        token.role().server()
+            ? access.rows().nodes().stream()
+                .filter(it -> it.role() == token.role() && it.name().equals(token.name()))
+                .mapToLong(Node::revokedAtMillis)
+                .findFirst()
+                .orElse(0)
+            : access.rows().user(token.name()).map(User::revokedAtMillis).orElse(0L);
+    return Revocations.issue(asked, revoked);
+  }
+
+  /// What a new metadata server must know besides.
+  private void tellCluster(JoinReply.Builder reply) {
+    ClusterIdentity cluster =
+        access
+            .rows()
+            .cluster()
+            .orElseThrow(() -> new Failure(ErrorCode.RETRY, "the cluster is being set up"));
+    reply
+        .setIncarnation(cluster.incarnation())
+        .setDataGroups(cluster.dataGroups())
+        .putAllSettings(voters.settings());
+    for (Peer peer : voters.servers()) {
+      reply.addServers(
+          MetadataServerInfo.newBuilder()
+              .setName(peer.name())
+              .setAddress(peer.address())
+              .setJoinAddress(peer.joinAddress()));
+    }
+  }
+
+  private static byte[] serial(Token token, PublicKey key, List<String> hosts) {
+    ByteArrayOutputStream question = new ByteArrayOutputStream();
+    question.writeBytes(token.hash());
+    question.writeBytes(key.getEncoded());
+    question.writeBytes(String.join("\n", hosts).getBytes(StandardCharsets.UTF_8));
+    return sha256(question.toByteArray());
+  }
+
+  static byte[] sha256(byte[] secret) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(secret);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java has no SHA-256", e);
+    }
+  }
+}

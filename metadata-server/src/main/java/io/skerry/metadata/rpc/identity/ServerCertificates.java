@@ -1,0 +1,80 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.audit.Origin;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.HeartbeatReply;
+import io.skerry.proto.rpc.HeartbeatRequest;
+import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives servers their next certificates, with the answers to their heartbeats (ADR 0048).
+public final class ServerCertificates {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
+
+  /// The next one is dated back by so much: a revocation that has its moment, and is not committed
+  /// yet, must hit it, too.
+  private static final Duration EARLIER = Duration.ofMinutes(10);
+
+  private final GroupCalls calls;
+  private final KeyRing keys;
+
+  public ServerCertificates(GroupCalls calls, KeyRing keys) {
+    this.calls = calls;
+    this.keys = keys;
+  }
+
+  /// The answer with the next certificate if the caller has sent his present one. One that cannot
+  /// be renewed costs no heartbeat.
+  public HeartbeatReply with(
+      GroupReplica root, HeartbeatRequest request, PeerIdentity caller, HeartbeatReply reply) {
+    if (request.getCertificate().isEmpty() || reply.getRemoved()) {
+      return reply;
+    }
+    try {
+      X509Certificate present = Pem.certificates(request.getCertificate()).get(0);
+      if (!PeerIdentity.of(present).equals(Optional.of(caller))) {
+        throw new GeneralSecurityException("the certificate is not the caller's");
+      }
+      Instant now = Instant.ofEpochMilli(reply.getTimeMillis());
+      if (Optional.ofNullable(PeerCertificate.SHOWN.get())
+          .filter(shown -> CertificateRenewal.old(shown.since(), shown.until(), now))
+          .isEmpty()) {
+        throw new GeneralSecurityException("by the leader's clock it is too early for that");
+      }
+      X509Certificate next = authority(root).renew(present, now.minus(EARLIER));
+      Audit.record(caller.principal(), "RenewCertificate", Origin.address(), "done");
+      return reply.toBuilder()
+          .setCertificateChain(Pem.encode("CERTIFICATE", next.getEncoded()))
+          .build();
+    } catch (GeneralSecurityException e) {
+      LOG.atWarn()
+          .addKeyValue("server", caller.principal())
+          .addKeyValue("why", e.getMessage())
+          .log("certificate not renewed");
+      return reply;
+    }
+  }
+
+  /// The cluster's authority, with its key.
+  CertificateAuthority authority(GroupReplica root) throws GeneralSecurityException {
+    Optional<Secret> key =
+        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.AUTHORITY_KEY, 1)));
+    Optional<Secret> certificate =
+        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.AUTHORITY_CERTIFICATE, 1)));
+    return keys.authority(key.orElseThrow(), certificate.orElseThrow());
+  }
+}

@@ -1,0 +1,114 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.skerry.metadata.command.identity.AccessTokens;
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.rpc.JoinReply;
+import io.skerry.proto.rpc.JoinRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.Revocations;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/// Gives certificates for access tokens (ADR 0040). Nothing is written, so asking again is harmless
+/// and every leader can answer.
+final class TokenExchange {
+  /// Long enough for a client to notice that a certificate ends, and to ask for the next.
+  private static final Duration LIFE_MIN = Duration.ofSeconds(10);
+
+  /// Certificates within the life of a token; that of a short one is looked at again sooner.
+  private static final int CERTIFICATES = 4;
+
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final ServerCertificates certificates;
+  private final Voters voters;
+
+  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+    this.calls = calls;
+    this.mutations = mutations;
+    this.certificates = new ServerCertificates(calls, keys);
+    this.voters = voters;
+  }
+
+  /// A token that lives, with its user, as of one moment.
+  private record Holder(User user, AccessToken token) {}
+
+  /// @param key the caller has shown to hold it
+  JoinReply certificate(GroupReplica root, JoinRequest request, PublicKey key) {
+    // Before the token is looked at: a revocation of the user that comes in between is later.
+    long now = mutations.nowMillis();
+    String hash = HexFormat.of().formatHex(JoinHandlers.sha256(request.getSecret().toByteArray()));
+    Holder holder =
+        calls
+            .read(root, view -> holder(view, request.getUser(), hash))
+            .filter(found -> found.token().alive(now))
+            .orElseThrow(
+                () ->
+                    new Failure(
+                        ErrorCode.TOKEN_REFUSED,
+                        "the access token is unknown, revoked or expired; make a new one with:"
+                            + " skerry token create access"));
+    Instant at = Revocations.issue(now, holder.user().revokedAtMillis());
+    Instant until = at.plus(life(holder.token(), now));
+    try {
+      CertificateAuthority authority = authority(root);
+      PeerIdentity identity = new PeerIdentity(voters.cluster(), Role.USER, holder.user().name());
+      CertificateAuthority.Pass pass =
+          new CertificateAuthority.Pass(holder.token().id(), holder.token().scope(), until);
+      CertificateAuthority.Issue issue = CertificateAuthority.Issue.passing(at, pass);
+      byte[] certificate = authority.issue(identity, key, List.of(), issue).getEncoded();
+      return JoinReply.newBuilder()
+          .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
+          .setAuthority(Pem.encode("CERTIFICATE", authority.certificate().getEncoded()))
+          .setName(identity.name())
+          .setRole(identity.role().word())
+          .addAllMetadataServers(voters.addresses())
+          .addAllJoinServers(voters.joinAddresses())
+          .setServerTimeMillis(now)
+          .setExpiresAtMillis(until.toEpochMilli())
+          .setTokenId(holder.token().id())
+          .setTokenExpiresAtMillis(holder.token().expiresAtMillis())
+          .build();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the certificate authority cannot sign", e);
+    }
+  }
+
+  private static Optional<Holder> holder(StateReader view, String name, String hash) {
+    return view.get(User.key(name))
+        .flatMap(
+            user ->
+                view.get(AccessToken.key(user.uid(), hash)).map(token -> new Holder(user, token)));
+  }
+
+  private static Duration life(AccessToken token, long now) {
+    Duration part =
+        Duration.ofMillis((token.expiresAtMillis() - token.createdAtMillis()) / CERTIFICATES);
+    Duration wanted = part.compareTo(LIFE_MIN) < 0 ? LIFE_MIN : part;
+    Duration left = Duration.ofMillis(token.expiresAtMillis() - now);
+    return List.of(wanted, left, AccessTokens.CERTIFICATE_LIFE_MAX).stream()
+        .min(Duration::compareTo)
+        .orElseThrow();
+  }
+
+  CertificateAuthority authority(GroupReplica root) throws GeneralSecurityException {
+    return certificates.authority(root);
+  }
+}

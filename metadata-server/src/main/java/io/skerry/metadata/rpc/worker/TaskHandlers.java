@@ -1,0 +1,290 @@
+package io.skerry.metadata.rpc.worker;
+
+import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.compaction.ReplaceExtents;
+import io.skerry.metadata.command.compaction.SettleFragmented;
+import io.skerry.metadata.command.session.AllocateChunks;
+import io.skerry.metadata.maintenance.compaction.CompactionDesk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Fragmented;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.query.OpenForRead;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rpc.Answers;
+import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.MayWait;
+import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.fs.ContentCalls;
+import io.skerry.metadata.rpc.fs.Replies;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.extent.Stretch;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.rpc.AllocateChunksReply;
+import io.skerry.proto.rpc.CodeChunkRequest;
+import io.skerry.proto.rpc.CompactTask;
+import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.ReplaceExtentsRequest;
+import io.skerry.proto.rpc.TakeTaskReply;
+import io.skerry.proto.rpc.TakeTaskRequest;
+import io.skerry.proto.rpc.TaskServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// What workers are given to do, and what they have done. The answer to a task holds the keys and
+/// rights for just this task; nothing of it is written anywhere.
+public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
+  private static final int NEXT_MILLIS = 2_000;
+
+  /// Marked areas in which nothing is found to do, for one call.
+  private static final int LOOKS_MAX = 16;
+
+  /// Compaction goes first, but may never be done: databases make pieces all the time.
+  private static final int CODING_FIRST_ONE_IN = 4;
+
+  private final Access access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final Replies replies;
+  private final ContentCalls contents;
+  private final SecureRandom random = new SecureRandom();
+  private final Map<Integer, CompactionDesk> desks = new ConcurrentHashMap<>();
+  private final GivenTasks<List<Extent>> given = new GivenTasks<>();
+  private final CodingTasks coding;
+  private final RecodingTasks recoding;
+
+  public TaskHandlers(
+      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.replies = new Replies(keys, grants);
+    this.contents = new ContentCalls(access, mutations, keys, grants);
+    this.coding = new CodingTasks(access, calls, mutations, grants, replies);
+    this.recoding = new RecodingTasks(access, calls, mutations);
+  }
+
+  @Override
+  public void takeTask(TakeTaskRequest request, StreamObserver<TakeTaskReply> observer) {
+    Answers.send(observer, "TakeTask", () -> take(request));
+  }
+
+  private TakeTaskReply take(TakeTaskRequest request) {
+    MayWait.here(); // before anything is given away
+    GroupReplica replica = access.leader(request.getGroup());
+    Caller caller = access.caller();
+    CompactionDesk desk = desk(replica);
+    if (!request.hasId()) {
+      boolean waiting =
+          (!access.paused(Job.COMPACTION)
+                  && calls.readApplied(replica, view -> desk.waiting(view, mutations.nowMillis())))
+              || coding.waiting(replica)
+              || recoding.waiting(replica);
+      return TakeTaskReply.newBuilder().setWaiting(waiting).setNextMillis(NEXT_MILLIS).build();
+    }
+    if (random.nextInt(CODING_FIRST_ONE_IN) == 0
+        && (coding.waiting(replica) || recoding.waiting(replica))) {
+      Optional<TakeTaskReply> task = code(replica, caller, request);
+      if (task.isPresent()) {
+        return task.get();
+      }
+    }
+    for (int look = 0; look < LOOKS_MAX; look++) {
+      Optional<Fragmented> area =
+          access.paused(Job.COMPACTION)
+              ? Optional.empty()
+              : calls.readApplied(replica, view -> desk.take(view, mutations.nowMillis()));
+      if (area.isEmpty()) {
+        return code(replica, caller, request)
+            .orElse(TakeTaskReply.newBuilder().setNextMillis(NEXT_MILLIS).build());
+      }
+      Optional<Stretch> found = look(replica, area.get());
+      if (found.isPresent()) {
+        Order order = new Order(replica, caller, request);
+        TakeTaskReply reply = compact(order, desk.part(area.get(), found.get()));
+        if (!reply.hasCompact()) {
+          desk.finished(area.get().key(), /* changed= */ true, mutations.nowMillis());
+        }
+        return reply;
+      }
+    }
+    return TakeTaskReply.newBuilder().setWaiting(true).build();
+  }
+
+  /// Cutting goes before recoding, whose copies would pile up otherwise.
+  private Optional<TakeTaskReply> code(
+      GroupReplica replica, Caller caller, TakeTaskRequest request) {
+    Optional<TakeTaskReply> cutting = coding.take(replica, caller, request);
+    if (cutting.isPresent()) {
+      return cutting;
+    }
+    return recoding
+        .take(replica)
+        .map(it -> compact(new Order(replica, caller, recoding.sparing(replica, request)), it));
+  }
+
+  private CompactionDesk desk(GroupReplica replica) {
+    return desks.computeIfAbsent(replica.group(), group -> new CompactionDesk());
+  }
+
+  /// What is to be done in an area; if it is nothing the mark is settled.
+  private Optional<Stretch> look(GroupReplica replica, Fragmented area) {
+    Stretch.Look look =
+        calls.readApplied(
+            replica,
+            view -> {
+              Optional<Namespace> namespace =
+                  view.get(Namespace.key(area.namespace())).filter(row -> !row.erased());
+              return namespace.isEmpty()
+                  ? new Stretch.Look(Optional.empty(), area.end())
+                  : Stretch.look(view, area, namespace.get().policy().chunkBytes());
+            });
+    if (look.found().isEmpty()) {
+      mutations.submitFree(replica, Caller.SERVICE, new SettleFragmented(area, look.next()));
+      desk(replica).finished(area.key(), /* changed= */ false, mutations.nowMillis());
+    }
+    return look.found();
+  }
+
+  private record Order(GroupReplica replica, Caller caller, TakeTaskRequest request) {}
+
+  private TakeTaskReply compact(Order order, Stretch stretch) {
+    TakeTaskRequest request = order.request();
+    ChunkDemand demand =
+        new ChunkDemand(
+            request.getId().getSession(),
+            1,
+            random.nextLong(),
+            request.getAvoidNodesList(),
+            access.rows().mapVersion());
+    int namespace = stretch.extents().get(0).namespace();
+    AllocateChunks allocation = new AllocateChunks(order.caller(), namespace, demand, List.of());
+    GroupCalls.Applied applied =
+        mutations.submit(order.replica(), order.caller(), request.getId(), allocation);
+    return calls.readApplied(order.replica(), view -> answer(view, order, stretch, applied));
+  }
+
+  private TakeTaskReply answer(View view, Order order, Stretch stretch, GroupCalls.Applied applied)
+      throws RejectedException {
+    Extent first = stretch.extents().get(0);
+    Caller caller = order.caller();
+    OpenForRead.Content content;
+    try {
+      FileTarget file = new FileTarget(first.namespace(), first.inode(), List.of());
+      int extents = stretch.extents().size();
+      content =
+          new OpenForRead(caller, file, /* held= */ true, first.offset(), extents, 0).answer(view);
+    } catch (RejectedException e) {
+      return TakeTaskReply.newBuilder().setWaiting(true).build(); // it is gone
+    }
+    int count = content.extents().size();
+    if (!content.extents().equals(stretch.extents().subList(0, count))) {
+      return TakeTaskReply.newBuilder().setWaiting(true).build(); // somebody has written
+    }
+    given.give(caller, content.extents());
+    Namespace namespace = content.namespace();
+    Replies.Writer writer = new Replies.Writer(order.request().getId().getSession(), access.rows());
+    Replies.Handout handout = replies.handout(view, applied.outcome().chunks(), caller, writer);
+    AllocateChunksReply target =
+        AllocateChunksReply.newBuilder()
+            .addAllGrants(handout.grants())
+            .addAllNodes(handout.nodes())
+            .addAllKeys(replies.keys(view, namespace, List.of(content.inode().fileKey())))
+            .setMinCopies(namespace.policy().minCopies())
+            .setBlockBytes(namespace.policy().blockBytes())
+            .setChunkBytes(Stretch.BYTES_MAX)
+            .setCompression(namespace.policy().compression().number())
+            .setInlineBytes(
+                new Access.Place(namespace, order.replica())
+                    .inlineRoom()
+                    .fileBytesMax(view, namespace.policy()))
+            .build();
+    return TakeTaskReply.newBuilder()
+        .setWaiting(true)
+        .setLeaseMillis((int) CompactionDesk.LEASE.toMillis())
+        .setCompact(
+            CompactTask.newBuilder()
+                .setNamespace(namespace.name())
+                .setContent(replies.open(content, caller, access.rows(), view.index()))
+                .setTarget(target))
+        .build();
+  }
+
+  @Override
+  public void codeChunk(CodeChunkRequest request, StreamObserver<MutationReply> observer) {
+    Answers.send(
+        observer,
+        "CodeChunk",
+        () -> {
+          MayWait.here();
+          return coding.code(request);
+        });
+  }
+
+  @Override
+  public void replaceExtents(
+      ReplaceExtentsRequest request, StreamObserver<MutationReply> observer) {
+    Answers.send(observer, "ReplaceExtents", () -> replace(request));
+  }
+
+  private MutationReply replace(ReplaceExtentsRequest request) {
+    MayWait.here();
+    Access.Place place = access.place(request.getNamespace());
+    if (request.getExtentsCount() == 0 || request.getExtentsCount() > Stretch.EXTENTS_MAX) {
+      throw Translation.invalid("1 to " + Stretch.EXTENTS_MAX + " extents are replaced at once");
+    }
+    InodeId inode = Translation.inode(request.getInode());
+    List<Extent> extents =
+        request.getExtentsList().stream()
+            .map(
+                extent ->
+                    new Extent(
+                        place.namespace().id(),
+                        inode,
+                        Translation.size(extent.getOffset()),
+                        Translation.chunk(extent.getChunk()),
+                        extent.getChunkOffset(),
+                        extent.getLength()))
+            .toList();
+    Caller caller = access.caller();
+    given.require(caller, extents);
+    ReplaceExtents command =
+        new ReplaceExtents(
+            mutations.nowNanos(),
+            caller,
+            request.getId().getSession(),
+            place.namespace().id(),
+            inode,
+            extents,
+            request.getKey(),
+            contents.newChunks(List.of(request.getChunk()), place).get(0));
+    RowKey<Fragmented> area =
+        Fragmented.key(place.namespace().id(), inode, Fragmented.areaOf(extents.get(0).offset()));
+    CompactionDesk desk = desk(place.replica());
+    try {
+      GroupCalls.Applied applied =
+          mutations.submit(place.replica(), caller, request.getId(), command);
+      desk.finished(area, /* changed= */ false, mutations.nowMillis());
+      return MutationReply.newBuilder().setIndex(applied.index()).build();
+    } catch (Failure e) {
+      if (e.code() == ErrorCode.VERSION_CONFLICT) {
+        desk.finished(area, /* changed= */ true, mutations.nowMillis());
+      }
+      throw e; // whatever else went wrong, nobody tries again before the lease has ended
+    }
+  }
+}

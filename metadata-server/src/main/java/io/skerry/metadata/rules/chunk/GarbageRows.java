@@ -1,0 +1,92 @@
+package io.skerry.metadata.rules.chunk;
+
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Who still has to delete a chunk.
+public final class GarbageRows {
+  private GarbageRows() {}
+
+  /// The nodes that hold a chunk which is gone are told after a while, and owe it no more.
+  public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
+    PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
+    note(state, chunk.id(), group, notBeforeMillis, member -> emptied(state, chunk, member));
+    for (int node : group.nodes()) {
+      if (state.get(Debt.key(node, chunk.pg(), chunk.id())).isPresent()) {
+        state.delete(Debt.key(node, chunk.pg(), chunk.id()));
+      }
+    }
+  }
+
+  /// The same for a chunk that was never committed.
+  public static void discard(Overlay state, Allocation allocation, long notBeforeMillis) {
+    PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
+    note(
+        state,
+        allocation.chunk(),
+        group,
+        notBeforeMillis,
+        member -> member.since() <= allocation.epoch());
+  }
+
+  /// Whether a surplus member has been told of all that it had, and this is not waited for.
+  private static boolean emptied(Overlay state, Chunk chunk, Member member) {
+    return state
+            .get(Sweep.key(chunk.pg(), member.node()))
+            .filter(sweep -> sweep.isOf(member) && sweep.done())
+            .isPresent()
+        && state
+            .get(Garbage.key(chunk.id()))
+            .filter(row -> row.nodes().contains(member.node()))
+            .isEmpty();
+  }
+
+  /// The members of a group are to delete a chunk. Nobody would ever confirm that of a group which
+  /// has lost all of them.
+  ///
+  /// @param lacksIt of surplus members, which are forgotten only when no row names them
+  private static void note(
+      Overlay state,
+      ChunkId chunk,
+      PlacementGroup group,
+      long notBeforeMillis,
+      Predicate<Member> lacksIt) {
+    List<Integer> nodes =
+        group.members().stream()
+            .filter(member -> member.state() != State.SURPLUS || !lacksIt.test(member))
+            .map(Member::node)
+            .toList();
+    if (!nodes.isEmpty()) {
+      state.put(new Garbage(chunk, group.id(), notBeforeMillis, nodes));
+    }
+  }
+
+  /// Nothing of the chunk is left on a node.
+  ///
+  /// @return whether anybody waited for that
+  public static boolean confirm(Overlay state, ChunkId chunk, int node) {
+    Optional<Garbage> row = state.get(Garbage.key(chunk));
+    if (row.isEmpty() || !row.get().nodes().contains(node)) {
+      return false;
+    }
+    Garbage garbage = row.get();
+    List<Integer> left = garbage.nodes().stream().filter(member -> member != node).toList();
+    if (left.isEmpty()) {
+      state.delete(garbage.key());
+    } else {
+      state.put(new Garbage(chunk, garbage.pg(), garbage.notBeforeMillis(), left));
+    }
+    return true;
+  }
+}

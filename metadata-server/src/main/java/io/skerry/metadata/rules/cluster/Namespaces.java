@@ -1,0 +1,29 @@
+package io.skerry.metadata.rules.cluster;
+
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+
+/// Finds and changes namespaces in group 0.
+public final class Namespaces {
+  private Namespaces() {}
+
+  public static Namespace named(StateReader state, String name) throws RejectedException {
+    for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
+      if (namespace.name().equals(name)) {
+        return namespace;
+      }
+    }
+    throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+  }
+
+  /// Writes it so that its group adopts it. Outcome: its id.
+  public static Outcome change(Overlay state, Namespace changed) {
+    state.put(changed);
+    MapVersions.bump(state);
+    return Outcome.done((long) changed.id());
+  }
+}

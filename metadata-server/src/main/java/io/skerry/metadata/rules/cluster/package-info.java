@@ -1,0 +1,5 @@
+/// DESCRIBE THIS PACKAGE.
+@NullMarked
+package io.skerry.metadata.rules.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,164 @@
+package io.skerry.metadata.rules.extent;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Fragmented;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/// Where a command leaves files in pieces, read off the extents that it changes. An area of a file
+/// is marked when a look at the place where somebody wrote finds many small extents, or when a
+/// chunk has come to be mostly dead there. Only every sixteenth change of a file looks, so that
+/// writing costs the same as before; files that are written once or twice cost nothing.
+public final class Fragmentation {
+  private static final int LOOK_EVERY = 16;
+
+  /// Small extents, one behind the other, that make an area worth a task.
+  private static final int PIECES = 32;
+
+  /// Dead bytes of a chunk beyond its live ones that do.
+  private static final long DEAD_BYTES = 512L << 10;
+
+  /// An area with more of them, some 3 KiB each, is written no faster than workers compact it: it
+  /// takes one change in so many milliseconds.
+  static final int PIECES_MANY = 20_000;
+
+  private static final int PAUSE_MILLIS = 50;
+
+  private final Map<RowKey<Fragmented>, Growth> areas = new TreeMap<>();
+
+  /// An extent that each chunk had before.
+  private final Map<ChunkId, Extent> before = new TreeMap<>();
+
+  /// What a command does to an area: how many more extents it has, and the first small one that
+  /// came.
+  private static final class Growth {
+    final Fragmented area;
+    int more;
+    Optional<Extent> small = Optional.empty();
+
+    Growth(Extent extent) {
+      area =
+          new Fragmented(
+              extent.namespace(), extent.inode(), Fragmented.areaOf(extent.offset()), 0, 0);
+    }
+  }
+
+  /// An extent was put, changed or deleted.
+  public void changed(Optional<Extent> was, Optional<Extent> now) {
+    if (was.equals(now)) {
+      return;
+    }
+    was.ifPresent(extent -> before.put(extent.chunk(), extent));
+    Growth growth = growth(now.or(() -> was).orElseThrow());
+    growth.more += (now.isPresent() ? 1 : 0) - (was.isPresent() ? 1 : 0);
+    if (growth.small.isEmpty()) {
+      growth.small = now.filter(extent -> extent.length() < Stretch.PIECE_BYTES);
+    }
+  }
+
+  private Growth growth(Extent extent) {
+    RowKey<Fragmented> key =
+        Fragmented.key(extent.namespace(), extent.inode(), Fragmented.areaOf(extent.offset()));
+    return areas.computeIfAbsent(key, any -> new Growth(extent));
+  }
+
+  /// Puts the marks.
+  ///
+  /// @param below the state before the command
+  /// @return why the command must wait, if it must
+  public Optional<Outcome> mark(Overlay own, StateReader below) {
+    for (Growth growth : areas.values()) {
+      RowKey<Inode> key = Inode.key(growth.area.namespace(), growth.area.inode());
+      Optional<Inode> file = own.get(key).or(() -> below.get(key));
+      boolean many = Math.abs(growth.more) >= LOOK_EVERY;
+      if (file.isPresent() && (many || file.get().version() >= LOOK_EVERY)) {
+        if (own.get(key).filter(Inode::usable).isEmpty()) {
+          own.get(growth.area.key()).ifPresent(mark -> own.delete(mark.key()));
+        } else if (mark(own, file.get(), growth)) {
+          return Optional.of(tooMany());
+        }
+      }
+    }
+    markDead(own, below);
+    return Optional.empty();
+  }
+
+  private static Outcome tooMany() {
+    return Outcome.rejected(
+        ErrorCode.RETRY,
+        "the file is in very many pieces here; it takes a change every "
+            + PAUSE_MILLIS
+            + " ms until workers have compacted it");
+  }
+
+  /// @return whether the area must not grow now
+  private static boolean mark(Overlay own, Inode file, Growth growth) {
+    long now = TimeUnit.NANOSECONDS.toMillis(file.times().ctimeNanos());
+    Optional<Fragmented> known = own.get(growth.area.key());
+    if (known.isPresent()) {
+      return growth.more != 0 && grown(own, known.get(), growth.more, now);
+    }
+    boolean looks = growth.more >= LOOK_EVERY || file.version() % LOOK_EVERY == 0;
+    if (looks && growth.small.filter(small -> crowded(own, small)).isPresent()) {
+      own.put(growth.area.withPieces(PIECES, now));
+    }
+    return false;
+  }
+
+  private static boolean grown(Overlay own, Fragmented area, int more, long now) {
+    boolean justNow = Math.abs(now - area.grownMillis()) < PAUSE_MILLIS; // clocks may go back
+    if (more > 0 && area.pieces() > PIECES_MANY && justNow) {
+      return true;
+    }
+    own.put(
+        area.withPieces(Math.max(0, area.pieces() + more), more > 0 ? now : area.grownMillis()));
+    return false;
+  }
+
+  /// Looks at the neighbours of an extent, those before it as far as they are like it.
+  private static boolean crowded(StateReader state, Extent small) {
+    long back = small.offset() - 2L * PIECES * small.length();
+    long from = Math.max(Fragmented.areaOf(small.offset()), back);
+    List<Extent> near = state.scan(Extent.from(small.namespace(), small.inode(), from), 3 * PIECES);
+    return Stretch.crowded(near, PIECES);
+  }
+
+  /// Marks where a chunk has lost so much that its live bytes are better written again.
+  private void markDead(Overlay own, StateReader below) {
+    for (Optional<Row> row : List.copyOf(own.changed(Table.CHUNK).values())) {
+      if (!(row.orElse(null) instanceof Chunk chunk && mostlyDead(chunk))) {
+        continue;
+      }
+      Optional<Extent> lost = Optional.ofNullable(before.get(chunk.id()));
+      boolean alive = below.get(chunk.key()).filter(was -> !mostlyDead(was)).isPresent();
+      if (alive && lost.isPresent()) {
+        markDead(own, lost.get());
+      }
+    }
+  }
+
+  private static boolean mostlyDead(Chunk chunk) {
+    return chunk.liveBytes() > 0 && chunk.length() - 2 * chunk.liveBytes() >= DEAD_BYTES;
+  }
+
+  private static void markDead(Overlay own, Extent lost) {
+    Fragmented area = new Growth(lost).area;
+    Optional<Inode> file = own.get(Inode.key(area.namespace(), area.inode())).filter(Inode::usable);
+    if (file.isPresent() && own.get(area.key()).isEmpty()) {
+      own.put(area.withPieces(1, TimeUnit.NANOSECONDS.toMillis(file.get().times().ctimeNanos())));
+    }
+  }
+}

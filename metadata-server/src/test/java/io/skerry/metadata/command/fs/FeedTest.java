@@ -1,0 +1,320 @@
+package io.skerry.metadata.command.fs;
+
+import static io.skerry.metadata.command.Scene.ADMIN;
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.BOB;
+import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static io.skerry.metadata.command.Scene.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.TrashScene;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.gc.PurgeStep;
+import io.skerry.metadata.command.gc.TrimFeed;
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.query.FeedRetention;
+import io.skerry.metadata.query.FollowFeed;
+import io.skerry.metadata.query.FollowFeed.Seen;
+import io.skerry.metadata.query.FollowFeed.Way;
+import io.skerry.metadata.rules.inode.AttributeChange;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/// What the change feed says of each command, and to whom. That it says everything is shown by the
+/// simulation, where a copy of the tree is kept by it.
+final class FeedTest {
+  private final Scene scene = new Scene();
+
+  private long place() {
+    return FeedRetention.Extent.of(scene.store(), NAMESPACE).last();
+  }
+
+  private FollowFeed.Page page(Caller caller, InodeId root, long after) throws RejectedException {
+    return new FollowFeed(caller, NAMESPACE, root, after, 1_000).answer(scene.store());
+  }
+
+  private List<String> seen(Caller caller, InodeId root, long after) {
+    try {
+      return page(caller, root, after).events().stream().map(FeedTest::text).toList();
+    } catch (RejectedException e) {
+      throw new AssertionError(e.text(), e);
+    }
+  }
+
+  private static String text(Seen seen) {
+    String from = seen.from().map(Way::path).map(path -> path + " > ").orElse("");
+    return seen.kind().name().toLowerCase(Locale.ROOT) + " " + from + seen.path().path();
+  }
+
+  private void rename(String from, String to, Rename.Over over) {
+    scene.done(new Rename(scene.tick(), ALICE, at(from), at(to), over));
+  }
+
+  private void mode(String path, int mode) {
+    scene.done(
+        new SetAttributes(
+            scene.tick(),
+            ALICE,
+            at(path),
+            new AttributeChange(
+                OptionalInt.of(mode),
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                OptionalLong.empty(),
+                OptionalLong.empty(),
+                /* atimeNow= */ false,
+                /* mtimeNow= */ false)));
+  }
+
+  @Test
+  void aRenameOverSomethingRemovesThatFirst() {
+    scene.directory(ALICE, "d", 0755);
+    scene.file(ALICE, "d/a", 0644);
+    scene.file(ALICE, "b", 0644);
+    long place = place();
+
+    rename("d/a", "b", Rename.Over.REPLACE);
+
+    assertEquals(List.of("removed b", "moved d/a > b"), seen(ADMIN, InodeId.ROOT, place));
+  }
+
+  @Test
+  void anExchangeIsToldForBoth() {
+    scene.directory(ALICE, "d", 0755);
+    scene.file(ALICE, "a", 0644);
+    long place = place();
+
+    rename("d", "a", Rename.Over.EXCHANGE);
+
+    assertEquals(List.of("exchanged d > a", "exchanged a > d"), seen(ADMIN, InodeId.ROOT, place));
+  }
+
+  @Test
+  void aChangeOfAFileIsToldForEachOfItsNames() {
+    Inode one = scene.directory(ALICE, "one", 0755);
+    Inode other = scene.directory(ALICE, "other", 0755);
+    scene.file(ALICE, "one/f", 0644);
+    scene.done(new MakeLink(scene.tick(), ALICE, at("one/f"), at("other/g")));
+    long place = place();
+
+    mode("one/f", 0600);
+
+    assertEquals(List.of("attributes f"), seen(ADMIN, one.id(), place));
+    assertEquals(List.of("attributes g"), seen(ADMIN, other.id(), place));
+    scene.done(new Unlink(scene.tick(), ALICE, at("one/f")));
+    long later = place();
+    mode("other/g", 0644);
+    assertEquals(List.of("attributes other/g"), seen(ADMIN, InodeId.ROOT, later));
+  }
+
+  @Test
+  void whoWatchesADirectorySeesWhatComesAndGoes() {
+    Inode watched = scene.directory(ALICE, "watched", 0755);
+    scene.directory(ALICE, "d", 0755);
+    scene.file(ALICE, "d/f", 0644);
+    long place = place();
+
+    rename("d", "watched/d", Rename.Over.REPLACE);
+    rename("watched", "elsewhere", Rename.Over.REPLACE);
+    scene.file(ALICE, "elsewhere/d/g", 0644);
+    rename("elsewhere/d", "d", Rename.Over.REPLACE);
+
+    assertEquals(
+        List.of("created d", "moved  > ", "created d/g", "removed d"),
+        seen(ADMIN, watched.id(), place));
+  }
+
+  @Test
+  void aBatchTellsOfEachMomentAsItWas() {
+    scene.directory(ALICE, "d", 0755);
+    long place = place();
+    Batch batch = new Batch(scene.store());
+    for (Command command :
+        List.of(
+            new MakeDirectory(scene.tick(), ALICE, at("d/one"), Mode.of(0755)),
+            new Rename(scene.tick(), ALICE, at("d"), at("e"), Rename.Over.REPLACE),
+            new MakeDirectory(scene.tick(), ALICE, at("e/two"), Mode.of(0755)))) {
+      batch.execute(new Submission(ALICE, Optional.empty(), command));
+    }
+    scene.store().commit(scene.store().appliedIndex() + 1, batch.changes());
+
+    assertEquals(
+        List.of("created d/one", "moved d > e", "created e/two"), seen(ADMIN, InodeId.ROOT, place));
+    assertEquals(1, scene.store().scan(FeedBatch.after(NAMESPACE, place), 10).size());
+  }
+
+  @Test
+  void aTreeIsRemovedByOneEventAndItsPurgeByNone() {
+    scene.directory(ALICE, "d", 0755);
+    scene.directory(ALICE, "d/e", 0755);
+    scene.file(ALICE, "d/e/f", 0644);
+    long place = place();
+
+    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
+    while (scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
+        == 1) {
+      // goes on
+    }
+
+    assertEquals(List.of("removed d"), seen(ADMIN, InodeId.ROOT, place));
+  }
+
+  @Test
+  void whoMayNotListADirectoryDoesNotLearnWhatHappensInIt() throws RejectedException {
+    scene.directory(ALICE, "private", 0700);
+    scene.directory(ALICE, "open", 0755);
+    long place = place();
+    scene.file(ALICE, "private/secret", 0644);
+    scene.file(ALICE, "open/f", 0644);
+    rename("private/secret", "open/told", Rename.Over.REPLACE);
+    rename("open/f", "private/f", Rename.Over.REPLACE);
+
+    List<String> bobs = List.of("created open/f", "created open/told", "removed open/f");
+    assertEquals(bobs, seen(BOB, InodeId.ROOT, place));
+
+    // What is allowed now was not then; what was allowed then must still be.
+    mode("private", 0755);
+    assertEquals(List.of("attributes private"), seen(BOB, InodeId.ROOT, place).subList(3, 4));
+    mode("open", 0700);
+    assertEquals(List.of("attributes private", "attributes open"), seen(BOB, InodeId.ROOT, place));
+
+    // Nor does a directory that is gone tell what it kept.
+    mode("private", 0700);
+    scene.done(new DeleteTree(scene.tick(), ALICE, at("private")));
+    assertEquals(
+        List.of("attributes private", "attributes open", "attributes private", "removed private"),
+        seen(BOB, InodeId.ROOT, place));
+  }
+
+  @Test
+  void whoFallsBehindWhatIsKeptIsTold() throws RejectedException {
+    long place = place();
+    for (int i = 0; i < 10; i++) {
+      scene.file(ALICE, "f" + i, 0644);
+    }
+    FeedRetention six = new FeedRetention(Long.MAX_VALUE / 2, 6);
+    assertEquals(place + 4, six.through(scene.store(), NAMESPACE, scene.tick()));
+    scene.done(new TrimFeed(NAMESPACE, place + 4));
+
+    RejectedException lost =
+        assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 3));
+    assertEquals(ErrorCode.PLACE_LOST, lost.code());
+    assertEquals(6, page(ADMIN, InodeId.ROOT, place + 4).events().size());
+    assertEquals(6, scene.store().all(FeedBatch.class).size());
+    assertEquals(
+        ErrorCode.PLACE_LOST,
+        assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 11)).code());
+  }
+
+  @Test
+  void eventsGoWhenTheyAreOld() {
+    for (int i = 0; i < 50; i++) {
+      scene.file(ALICE, "f" + i, 0644);
+    }
+    long middle = place();
+    long then = scene.tick();
+    for (int i = 50; i < 60; i++) {
+      scene.file(ALICE, "f" + i, 0644);
+    }
+    long now = scene.tick();
+
+    assertEquals(
+        middle, new FeedRetention(now - then, 1_000).through(scene.store(), NAMESPACE, now));
+    assertEquals(0, new FeedRetention(now, 1_000).through(scene.store(), NAMESPACE, now));
+    assertEquals(place(), new FeedRetention(-1, 1_000).through(scene.store(), NAMESPACE, now));
+  }
+
+  @Test
+  void whatIsWatchedAndGoneIsToldFirst() throws RejectedException {
+    Inode watched = scene.directory(ALICE, "w", 0755);
+    long place = place();
+    scene.file(ALICE, "w/f", 0644);
+    scene.done(new DeleteTree(scene.tick(), ALICE, at("w")));
+
+    FollowFeed.Page page = page(ADMIN, watched.id(), place);
+
+    assertEquals(
+        List.of("created f", "removed "), page.events().stream().map(FeedTest::text).toList());
+    RejectedException gone =
+        assertThrows(RejectedException.class, () -> page(ADMIN, watched.id(), page.last()));
+    assertEquals(ErrorCode.STALE, gone.code());
+  }
+
+  @Test
+  void whatHasHappenedInATreeIsToldAfterItWasRemoved() {
+    scene.directory(ALICE, "t", 0755);
+    Inode inner = scene.directory(ALICE, "t/a", 0755);
+    long place = place();
+    scene.file(ALICE, "t/a/f", 0644);
+    new TrashScene(scene).remove(ALICE, "t");
+    assertEquals(List.of("created t/a/f", "removed t"), seen(ALICE, InodeId.ROOT, place));
+    assertEquals(List.of("created f"), seen(ALICE, inner.id(), place));
+  }
+
+  private void allowBob(String path, int others) {
+    List<Acl.Entry> list =
+        List.of(
+            new Acl.Entry(Acl.Tag.OWNER, 0, 7),
+            new Acl.Entry(Acl.Tag.USER, BOB.uid(), 5),
+            new Acl.Entry(Acl.Tag.USER, 4711, others),
+            new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 0),
+            new Acl.Entry(Acl.Tag.MASK, 0, 5),
+            new Acl.Entry(Acl.Tag.OTHER, 0, 0));
+    scene.done(new SetAcl(scene.tick(), ALICE, at(path), false, list));
+  }
+
+  @Test
+  void whoMayHaveMissedSomethingUnderAnEarlierListIsTold() {
+    scene.directory(ALICE, "d", 0700);
+    Inode other = scene.directory(ALICE, "other", 0755);
+    allowBob("d", 0);
+    long place = place();
+    scene.file(ALICE, "d/f", 0644);
+    assertEquals(List.of("created d/f"), seen(BOB, InodeId.ROOT, place));
+
+    allowBob("d", 5);
+
+    RejectedException lost =
+        assertThrows(RejectedException.class, () -> page(BOB, InodeId.ROOT, place));
+    assertEquals(ErrorCode.PLACE_LOST, lost.code());
+    assertEquals(List.of(), seen(BOB, other.id(), place));
+    mode("d", 0700);
+    assertEquals(List.of("attributes d", "attributes d"), seen(BOB, InodeId.ROOT, place));
+  }
+
+  @Test
+  void longPathsMakeShortPages() throws RejectedException {
+    String deep = "d";
+    scene.directory(ALICE, deep, 0755);
+    for (int i = 0; i < 15; i++) {
+      deep += "/" + "n".repeat(250);
+      scene.directory(ALICE, deep, 0755);
+    }
+    long place = place();
+    for (int i = 0; i < 400; i++) {
+      scene.file(ALICE, deep + "/" + i, 0644);
+    }
+
+    FollowFeed.Page first = page(ADMIN, InodeId.ROOT, place);
+
+    assertTrue(first.behind() > 0);
+    assertEquals(
+        400, first.events().size() + page(ADMIN, InodeId.ROOT, first.last()).events().size());
+  }
+}

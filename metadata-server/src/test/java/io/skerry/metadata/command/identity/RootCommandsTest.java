@@ -1,0 +1,399 @@
+package io.skerry.metadata.command.identity;
+
+import static io.skerry.metadata.command.Scene.ADMIN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.codec.LoggedRows;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.cluster.PauseJob;
+import io.skerry.metadata.command.cluster.RegisterNode;
+import io.skerry.metadata.command.cluster.RemoveNode;
+import io.skerry.metadata.command.cluster.RevokeNode;
+import io.skerry.metadata.command.cluster.SetNodeState;
+import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
+import io.skerry.metadata.command.replication.AddPlacementGroups;
+import io.skerry.metadata.fsck.Examination;
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.IdRange;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RevokedToken;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RootCommandsTest {
+  private static final Node.Place PLACE = new Node.Place("a", "r1");
+  private static final Namespace.Policy DEFAULTS = new Namespace.Policy(0, 0, 0, 0);
+
+  private final MemoryStore root = new MemoryStore();
+
+  @BeforeEach
+  void bootstrap() {
+    done(bootstrap("home"));
+  }
+
+  @AfterEach
+  void fsckFindsNothing() {
+    assertEquals(List.of(), Examination.ofRoot(root).step(Integer.MAX_VALUE));
+  }
+
+  private static Bootstrap bootstrap(String cluster) {
+    List<Secret> secrets = List.of(new Secret(Secret.Kind.MAC, 1, new byte[40]));
+    return new Bootstrap(cluster, 7, FormatLevel.NEWEST, 2, secrets, "admin");
+  }
+
+  private Outcome run(Command command) {
+    Batch batch = new Batch(root);
+    Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
+    LoggedRows.assertSame(batch.changes());
+    root.commit(root.appliedIndex() + 1, batch.changes());
+    return outcome;
+  }
+
+  private List<Long> done(Command command) {
+    return assertInstanceOf(Outcome.Done.class, run(command)).ids();
+  }
+
+  private void rejected(ErrorCode code, Command command) {
+    assertEquals(code, assertInstanceOf(Outcome.Rejected.class, run(command)).code());
+  }
+
+  private long mapVersion() {
+    return root.get(MapVersion.only()).orElseThrow().version();
+  }
+
+  private static RegisterNode register(String name, Role role, String address) {
+    return new RegisterNode(name, role, PLACE, address, new Node.Space(1_000, 900));
+  }
+
+  private static CreateNamespace namespace(String name) {
+    return new CreateNamespace(ADMIN, name, "", "", 0, DEFAULTS, Scene.KEY, Optional.empty());
+  }
+
+  @Test
+  void bootstrapHappensOnce() {
+    int rows = root.rows().size();
+    done(bootstrap("home"));
+
+    assertEquals(rows, root.rows().size());
+    rejected(ErrorCode.WRONG_CLUSTER, bootstrap("other"));
+    assertEquals(new User("admin", 0, 0, List.of()), root.get(User.key("admin")).orElseThrow());
+  }
+
+  @Test
+  void usersGetTheNextFreeIdsAndAGroupOfTheirOwn() {
+    assertEquals(List.of(1000L, 1000L), done(new CreateUser(ADMIN, "alice", 0, List.of())));
+    assertEquals(List.of(1001L), done(new CreateUserGroup(ADMIN, "staff", 1001)));
+    List<Long> bob = done(new CreateUser(ADMIN, "bob", 0, List.of("staff")));
+    assertEquals(1001L, bob.get(0));
+    assertTrue(bob.get(1) != 1001L, "the group id is taken");
+    assertEquals(List.of(1001), root.get(User.key("bob")).orElseThrow().groups());
+
+    rejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "alice", 0, List.of()));
+    rejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "carol", 1000, List.of()));
+    rejected(ErrorCode.NOT_FOUND, new CreateUser(ADMIN, "carol", 0, List.of("nobody")));
+    rejected(ErrorCode.INVALID_ARGUMENT, new CreateUser(ADMIN, "no spaces", 0, List.of()));
+  }
+
+  @Test
+  void whoIsRevokedKeepsTheAccountButNoTokenThatIsOpen() {
+    done(new CreateUser(ADMIN, "alice", 0, List.of()));
+    done(token(1, Role.USER, "alice"));
+    done(token(2, Role.ADMIN, "alice"));
+    done(token(3, Role.USER, "admin"));
+    done(token(4, Role.STORAGE, "alice"));
+
+    done(new CreateAccessToken(ADMIN, "alice", access(1000, 5, 1, 90_000)));
+    done(new CreateAccessToken(ADMIN, "admin", access(0, 6, 1, 90_000)));
+
+    assertEquals(List.of(70_000L), done(new RevokeUser(70_000, ADMIN, "alice")));
+    assertEquals(List.of(0), root.all(AccessToken.class).stream().map(AccessToken::uid).toList());
+    User alice = root.get(User.key("alice")).orElseThrow();
+    assertEquals(70_000, alice.revokedAtMillis());
+    assertEquals(1000, alice.uid());
+    assertEquals(
+        List.of((byte) 3, (byte) 4),
+        root.all(Token.class).stream().map(token -> token.hash()[0]).toList());
+
+    assertEquals(List.of(70_000L), done(new RevokeUser(60_000, ADMIN, "alice")), "no way back");
+    rejected(ErrorCode.NOT_FOUND, new RevokeUser(80_000, ADMIN, "nobody"));
+    rejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, ADMIN, "admin"));
+    rejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, Scene.ALICE, "admin"));
+  }
+
+  private static AccessToken access(int uid, int hash, long createdAt, long expiresAt) {
+    return new AccessToken(
+        uid, String.format("%064x", hash), createdAt, expiresAt, "", TokenScope.FULL);
+  }
+
+  @Test
+  void accessTokensAreForOneselfAndNotWithoutEnd() {
+    done(new CreateUser(ADMIN, "alice", 0, List.of()));
+    done(new CreateUser(ADMIN, "bob", 0, List.of()));
+    Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
+    done(new CreateAccessToken(alice, "alice", access(1000, 1, 0, 500)));
+    done(new CreateAccessToken(alice, "alice", access(1000, 2, 400, 900)));
+    rejected(ErrorCode.NOT_PERMITTED, new CreateAccessToken(alice, "bob", access(1001, 3, 0, 9)));
+    rejected(ErrorCode.NOT_FOUND, new CreateAccessToken(alice, "bob", access(1000, 3, 0, 9)));
+    rejected(
+        ErrorCode.INVALID_ARGUMENT, new CreateAccessToken(alice, "alice", access(1000, 3, 9, 9)));
+
+    done(new CreateAccessToken(alice, "alice", access(1000, 4, 500, 900)));
+    assertEquals(2, root.all(AccessToken.class).size(), "the first one has ended");
+    done(
+        state -> {
+          for (int i = 0; i < CreateAccessToken.TOKENS_MAX - 2; i++) {
+            state.put(access(1000, 10 + i, 500, 900));
+          }
+          return Outcome.done();
+        });
+    AccessToken tooMany = access(1000, 5, 500, 900);
+    rejected(ErrorCode.QUOTA_EXCEEDED, new CreateAccessToken(alice, "alice", tooMany));
+    done(new CreateAccessToken(alice, "alice", access(1000, 5, 900, 1_000)));
+    assertEquals(1, root.all(AccessToken.class).size());
+  }
+
+  @Test
+  void aRevokedTokenIsRememberedForAsLongAsItsCertificatesLive() {
+    done(new CreateUser(ADMIN, "alice", 0, List.of()));
+    Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
+    Caller bob = new Caller("user/bob", 1001, 1001, List.of(), false);
+    AccessToken first = access(1000, 0, 0, Long.MAX_VALUE);
+    AccessToken second =
+        new AccessToken(1000, "ab".repeat(32), 0, Long.MAX_VALUE, "", TokenScope.FULL);
+    done(new CreateAccessToken(alice, "alice", first));
+    done(new CreateAccessToken(alice, "alice", second));
+
+    rejected(ErrorCode.NOT_PERMITTED, new RevokeAccessToken(5, bob, 1000, first.id()));
+    done(new RevokeAccessToken(5, alice, 1000, first.id()));
+    rejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
+    assertEquals(List.of(new RevokedToken(5, first.id())), root.all(RevokedToken.class));
+
+    long later = AccessTokens.CERTIFICATE_LIFE_MAX.multipliedBy(2).toMillis();
+    done(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
+    assertEquals(List.of(new RevokedToken(later, second.id())), root.all(RevokedToken.class));
+  }
+
+  @Test
+  void onlyAnAdministratorSaysForWhomAUserActsAndNeverForTheFirstOne() {
+    done(new CreateUser(ADMIN, "gateway", 0, List.of()));
+    List<IdRange> some = List.of(new IdRange(1000, 1999), new IdRange(65_534, 65_534));
+    done(new SetActing(ADMIN, "gateway", some));
+    User gateway = root.get(User.key("gateway")).orElseThrow();
+    assertTrue(gateway.mayActFor(1999));
+    assertFalse(gateway.mayActFor(2000));
+    done(new RevokeUser(70_000, ADMIN, "gateway"));
+    assertEquals(some, root.get(User.key("gateway")).orElseThrow().actsFor());
+
+    List<IdRange> all = List.of(new IdRange(0, Integer.MAX_VALUE));
+    rejected(ErrorCode.INVALID_ARGUMENT, new SetActing(ADMIN, "gateway", all));
+    rejected(ErrorCode.NOT_FOUND, new SetActing(ADMIN, "nobody", some));
+    rejected(ErrorCode.NOT_PERMITTED, new SetActing(Scene.ALICE, "gateway", some));
+    done(new SetActing(ADMIN, "gateway", List.of()));
+    assertFalse(root.get(User.key("gateway")).orElseThrow().mayActFor(1000));
+  }
+
+  @Test
+  void onlyAnAdministratorChangesAUsersGroupsAndNothingElseOfHim() {
+    done(new CreateUserGroup(ADMIN, "staff", 3000));
+    done(new CreateUserGroup(ADMIN, "video", 3001));
+    done(new CreateUser(ADMIN, "carol", 2000, List.of("staff")));
+    done(new RevokeUser(70_000, ADMIN, "carol"));
+    List<IdRange> some = List.of(new IdRange(1000, 1999));
+    done(new SetActing(ADMIN, "carol", some));
+
+    done(new SetUserGroups(ADMIN, "carol", List.of("video", "video")));
+    rejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "carol", List.of("staff", "other")));
+    rejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "nobody", List.of()));
+    rejected(ErrorCode.NOT_PERMITTED, new SetUserGroups(Scene.ALICE, "carol", List.of()));
+
+    assertEquals(
+        new User("carol", 2000, 2000, List.of(3001), 70_000, some),
+        root.get(User.key("carol")).orElseThrow());
+    done(new SetUserGroups(ADMIN, "carol", List.of()));
+    assertEquals(List.of(), root.get(User.key("carol")).orElseThrow().groups());
+  }
+
+  private static CreateToken token(int hash, Role role, String name) {
+    byte[] bytes = new byte[32];
+    bytes[0] = (byte) hash;
+    return new CreateToken(ADMIN, bytes, role, name, PLACE, 1_000_000);
+  }
+
+  @Test
+  void namespacesGoRoundTheGroupsWithDefaults() {
+    long before = mapVersion();
+    done(namespace("one"));
+    done(namespace("two"));
+    done(namespace("three"));
+
+    List<Namespace> rows = root.all(Namespace.class);
+    assertEquals(List.of(1, 2, 1), rows.stream().map(Namespace::group).toList());
+    assertEquals(new Namespace.Policy(3, 2, 65_536, 16 << 20), rows.get(0).policy());
+    assertEquals(0755, rows.get(0).mode());
+    assertEquals(before + 3, mapVersion());
+    rejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
+    rejected(ErrorCode.INVALID_ARGUMENT, namespace("../x"));
+    rejected(
+        ErrorCode.NOT_FOUND,
+        new CreateNamespace(ADMIN, "x", "nobody", "", 0, DEFAULTS, Scene.KEY, Optional.empty()));
+    rejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new CreateNamespace(
+            ADMIN, "x", "", "", 0, new Namespace.Policy(2, 3, 0, 0), Scene.KEY, Optional.empty()));
+  }
+
+  @Test
+  void compressionIsAPolicyThatAdministratorsChange() {
+    done(namespace("one"));
+    rejected(
+        ErrorCode.NOT_PERMITTED,
+        NamespaceUpdates.of(
+            Scene.ALICE, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+    rejected(
+        ErrorCode.NOT_FOUND,
+        NamespaceUpdates.of(ADMIN, "two", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+    long before = mapVersion();
+    done(
+        NamespaceUpdates.of(ADMIN, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+    assertEquals(Compression.ZSTD, root.all(Namespace.class).get(0).policy().compression());
+    assertEquals(before + 1, mapVersion());
+  }
+
+  @Test
+  void aNodeKeepsItsIdAndOnlyRealChangesMoveTheMap() {
+    long id = done(register("s1", Role.STORAGE, "h:1")).get(0);
+    long version = mapVersion();
+    assertEquals(List.of(id), done(register("s1", Role.STORAGE, "h:1")));
+    assertEquals(version, mapVersion());
+    assertEquals(List.of(id), done(register("s1", Role.STORAGE, "h:2")));
+    assertEquals(version + 1, mapVersion());
+    rejected(ErrorCode.ALREADY_EXISTS, register("s1", Role.WORKER, "h:1"));
+
+    done(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 860)));
+    assertEquals(version + 1, mapVersion(), "four per cent are no news");
+    done(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 500)));
+    done(new SetNodeState((int) id, false, "h:2", new Node.Space(1_000, 500)));
+    assertEquals(version + 3, mapVersion());
+    rejected(ErrorCode.NOT_FOUND, new SetNodeState(99, true, "h", new Node.Space(1, 1)));
+  }
+
+  @Test
+  void placementGroupsHaveDifferentStorageNodes() {
+    for (int i = 1; i <= 3; i++) {
+      done(register("s" + i, Role.STORAGE, "h:" + i));
+    }
+    done(register("w1", Role.WORKER, "h:9"));
+
+    assertEquals(
+        List.of(1L, 2L), done(new AddPlacementGroups(List.of(List.of(1, 2, 3), List.of(3, 1, 2)))));
+    assertEquals(2, root.all(PlacementGroup.class).size());
+    for (List<Integer> bad : List.of(List.of(1, 1, 2), List.of(1, 2, 4), List.<Integer>of())) {
+      rejected(ErrorCode.INVALID_ARGUMENT, new AddPlacementGroups(List.of(bad)));
+    }
+  }
+
+  @Test
+  void aTokenIsUsedOnceAndNotTooLate() {
+    byte[] hash = new byte[32];
+    done(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", PLACE, 1_000));
+    byte[] key = {1};
+    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
+    done(new RedeemToken(hash, key, 900));
+    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, new byte[] {2}, 901));
+
+    rejected(ErrorCode.NOT_FOUND, new CreateToken(ADMIN, hash, Role.USER, "nobody", PLACE, 1_000));
+  }
+
+  @Test
+  void whoUsedATokenMayAskAgainWithinItsLife() {
+    byte[] hash = new byte[32];
+    byte[] key = {1};
+    done(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", PLACE, 1_000));
+    done(new RedeemToken(hash, key, 900));
+    done(new RedeemToken(hash, key, 950));
+
+    assertEquals(Optional.of(new Token.Use(key, 900)), root.all(Token.class).getFirst().use());
+    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
+  }
+
+  @Test
+  void expiredTokensGoWhenAnotherIsUsed() {
+    byte[] old = new byte[32];
+    old[0] = 9;
+    done(new CreateToken(ADMIN, old, Role.STORAGE, "s8", PLACE, 500));
+    done(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s9", PLACE, 1_000));
+    done(new RedeemToken(new byte[32], new byte[] {1}, 900));
+
+    assertEquals(List.of("s9"), root.all(Token.class).stream().map(Token::name).toList());
+  }
+
+  @Test
+  void aUsedTokenStaysUntilItsServerHasReported() {
+    for (int hash : List.of(9, 8)) {
+      CreateToken token = token(hash, Role.WORKER, "w" + hash);
+      done(token);
+      done(new RedeemToken(token.hash(), new byte[] {1}, 0));
+    }
+    done(register("w8", Role.WORKER, "h:1"));
+    done(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s1", PLACE, Long.MAX_VALUE));
+    done(new RedeemToken(new byte[32], new byte[] {1}, Long.MAX_VALUE - 1));
+
+    assertEquals(List.of("s1", "w9"), root.all(Token.class).stream().map(Token::name).toList());
+  }
+
+  @Test
+  void jobsArePausedByAdministratorsForAWeekAtMost() {
+    Duration hour = Duration.ofHours(1);
+    rejected(ErrorCode.NOT_PERMITTED, new PauseJob(Scene.ALICE, Job.SCRUB, hour, 1_000));
+    Duration tooLong = Duration.ofDays(8);
+    rejected(ErrorCode.INVALID_ARGUMENT, new PauseJob(ADMIN, Job.SCRUB, tooLong, 1_000));
+    done(new PauseJob(ADMIN, Job.SCRUB, hour, 1_000));
+    assertEquals(3_601_000, root.get(JobPause.key(Job.SCRUB)).orElseThrow().untilMillis());
+    done(new PauseJob(ADMIN, Job.SCRUB, Duration.ZERO, 2_000));
+    assertTrue(root.get(JobPause.key(Job.SCRUB)).isEmpty());
+  }
+
+  @Test
+  void aWorkerIsRevokedAndRemoved() {
+    int worker = done(register("w1", Role.WORKER, "h:1")).getFirst().intValue();
+    CreateToken token = new CreateToken(ADMIN, new byte[32], Role.WORKER, "w1", PLACE, 1);
+    done(token);
+    done(new RevokeNode(worker, 5_000));
+    assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());
+    assertTrue(root.scan(Token.all(), 10).isEmpty(), "nobody joins with what was open");
+    done(register("w1", Role.WORKER, "h:2"));
+    assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());
+    done(new RemoveNode(worker, false, List.of()));
+    rejected(ErrorCode.NOT_FOUND, new RevokeNode(worker, 6_000));
+    rejected(ErrorCode.ROLE_REFUSED, register("w1", Role.WORKER, "h:2"));
+  }
+}

@@ -1,0 +1,65 @@
+package io.skerry.metadata.command.policy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Namespace.CodingRule;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.SiteCopies;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Updates that combine settings. Single settings are tested with their features.
+class UpdateNamespaceTest {
+  private final Overlay state = new Overlay(new Scene().store());
+
+  private Namespace demo() {
+    return state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+  }
+
+  private void update(NamespaceUpdate.Builder update) throws RejectedException {
+    var _ = NamespaceUpdates.of(Scene.ADMIN, "demo", update).decide(state);
+  }
+
+  @Test
+  void omittedSettingsKeepTheirValues() throws RejectedException {
+    Namespace before = demo();
+    update(NamespaceUpdate.builder().quotaBytes(5).minReplicas(1));
+    update(NamespaceUpdate.builder().quotaInodes(7).replicas(3));
+    assertEquals(before.withQuota(new Namespace.Quota(5, 7)).withReplicas(3, 1), demo());
+  }
+
+  @Test
+  void sitesAreValidatedAgainstTheNewErasureCoding() throws RejectedException {
+    Optional<CodingRule> rule = Optional.of(new CodingRule(new Coding(2, 1), 60));
+    state.put(demo().withSites(SiteCopies.parse("a=2"), 2).withCoding(rule));
+    SiteCopies both = SiteCopies.parse("a=1,b=1");
+    assertThrows(RejectedException.class, () -> update(NamespaceUpdate.builder().sites(both)));
+    update(NamespaceUpdate.builder().sites(both).replicas(2).disableErasureCoding());
+    assertEquals(both, demo().policy().sites());
+  }
+
+  @Test
+  void aSiteConstraintCanBeRepeatedButNotRemoved() throws RejectedException {
+    Namespace constrained = demo().withSites(SiteCopies.parse("a=2"), 2);
+    state.put(constrained);
+    update(NamespaceUpdate.builder().sites(constrained.policy().sites()).replicas(2));
+    assertEquals(constrained, demo());
+    assertThrows(
+        RejectedException.class,
+        () -> update(NamespaceUpdate.builder().sites(SiteCopies.ANYWHERE)));
+  }
+
+  @Test
+  void anEncodingAgeRequiresErasureCoding() {
+    assertThrows(
+        RejectedException.class,
+        () -> update(NamespaceUpdate.builder().erasureCodingAfter(Duration.ofDays(1))));
+  }
+}

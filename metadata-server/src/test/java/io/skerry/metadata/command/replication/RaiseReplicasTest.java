@@ -1,0 +1,92 @@
+package io.skerry.metadata.command.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.SiteCopies;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// The scene has four storage nodes and two placement groups of three replicas.
+class RaiseReplicasTest {
+  private final Overlay state = new Overlay(new Scene().store());
+
+  @BeforeEach
+  void startWithOneReplica() {
+    state.put(demo().withReplicas(1, 1));
+    state.put(new PlacementGroup(3, 1, List.of(1)));
+  }
+
+  private Namespace demo() {
+    return state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+  }
+
+  private List<Integer> groupSizes() {
+    return state.scan(PlacementGroup.all(), 100).stream().map(PlacementGroup::copies).toList();
+  }
+
+  private void raise(int replicas, int quorum, String... names) throws RejectedException {
+    NamespaceUpdate.Builder update = NamespaceUpdate.builder().replicas(replicas);
+    if (quorum != 0) {
+      update.minReplicas(quorum);
+    }
+    var _ = NamespaceUpdates.of(Scene.ADMIN, String.join(",", names), update).decide(state);
+  }
+
+  private static void assertRefused(String reason, Executable command) {
+    String message = String.valueOf(assertThrows(RejectedException.class, command).getMessage());
+    assertTrue(message.contains(reason), message);
+  }
+
+  @Test
+  void everyGroupThatMayHoldItsChunksGrows() throws RejectedException {
+    state.put(new PlacementGroup(4, 1, List.of(1, 2)));
+    state.put(new PlacementGroup(5, 1, List.of(1)).in(5));
+    state.put(new PlacementGroup(6, 1, List.of(2)).at(SiteCopies.parse("a=1")));
+    raise(3, 0, "demo");
+    assertEquals(List.of(3, 3, 3, 3, 1, 1), groupSizes());
+    assertEquals(3, demo().policy().copies());
+    assertEquals(2, demo().policy().minCopies());
+  }
+
+  @Test
+  void namespacesThatShareGroupsMustBeRaisedTogether() throws RejectedException {
+    state.put(Scene.adoption(1).namespaces().getLast().withReplicas(1, 1));
+    assertRefused("demo,elsewhere", () -> raise(2, 0, "demo"));
+    raise(2, 0, "demo", "elsewhere");
+    assertEquals(List.of(3, 3, 2), groupSizes());
+  }
+
+  @Test
+  void impossibleChangesAreRefused() throws RejectedException {
+    assertRefused("the cluster has 4", () -> raise(5, 0, "demo"));
+    assertRefused("3 of 2", () -> raise(2, 3, "demo"));
+    assertRefused("1 to 9", () -> raise(0, 0, "demo"));
+    assertThrows(
+        RejectedException.class,
+        () ->
+            NamespaceUpdates.of(Scene.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
+                .decide(state));
+    raise(2, 0, "demo");
+    assertRefused("cannot be lowered", () -> raise(1, 0, "demo"));
+    state.put(demo().withSites(SiteCopies.parse("a=2"), 2));
+    assertRefused("site constraint", () -> raise(3, 0, "demo"));
+  }
+
+  @Test
+  void groupsPlannedForTheOldCountAreNotAdded() throws RejectedException {
+    raise(3, 0, "demo");
+    var _ = new AddPlacementGroups(List.of(List.of(2))).decide(state);
+    assertEquals(List.of(3, 3, 3), groupSizes());
+  }
+}

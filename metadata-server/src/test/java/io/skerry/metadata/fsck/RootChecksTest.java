@@ -1,0 +1,67 @@
+package io.skerry.metadata.fsck;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.FormerKey;
+import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Rows of group 0 that others rest on cannot be missing unnoticed.
+class RootChecksTest {
+  private static final Namespace.Policy POLICY = new Namespace.Policy(3, 2, 65_536, 16 << 20);
+  private static final List<Row> SOUND =
+      List.of(
+          new ClusterIdentity("home", 7, FormatLevel.NEWEST, 1),
+          new Counter(Counter.Kind.NODE, 0, 2),
+          node(1),
+          node(2).withDuty(Node.Duty.REMOVED),
+          new Counter(Counter.Kind.PLACEMENT_GROUP, 0, 2),
+          new PlacementGroup(1, 1, List.of(1)).in(1),
+          new PlacementGroup(2, 1, List.of(2)).in(1),
+          new Counter(Counter.Kind.NAMESPACE, 0, 2),
+          new Namespace(1, "erased", 0, 0, 0, 1, POLICY, new byte[0], 2),
+          new FormerKey(1, 1, new byte[0]),
+          new Namespace(2, "alone", 0, 0, 0, 2, POLICY, new byte[1], 1),
+          MetadataGroup.usual(2),
+          new UserGroup("alice", 1000),
+          new UserGroup("staff", 1001),
+          new User("alice", 1000, 1000, List.of(1001)));
+
+  private static Node node(int id) {
+    Node.Place place = new Node.Place("a", "r1");
+    return new Node(id, "s" + id, Role.STORAGE, place, "h:1", true, new Node.Space(0, 0));
+  }
+
+  private static List<String> subjectsWithout(RowKey<?> lost) {
+    MemoryStore store = new MemoryStore();
+    store.commit(1, SOUND.stream().<Change>map(Change.Put::new).toList());
+    store.commit(2, List.of(new Change.Delete(lost)));
+    return Examination.ofRoot(store).step(100).stream().map(Finding::subject).toList();
+  }
+
+  @Test
+  void whoeverNamesAMissingRowIsFound() {
+    assertEquals(List.of(), subjectsWithout(User.key("nobody")));
+    assertEquals(List.of("placement group 2"), subjectsWithout(Node.key(2)));
+    assertEquals(List.of("placement group 2"), subjectsWithout(PlacementGroup.key(1)));
+    assertEquals(List.of("/alone"), subjectsWithout(MetadataGroup.key(2)));
+    assertEquals(List.of("namespace 1"), subjectsWithout(Namespace.key(1)));
+    assertEquals(List.of("user alice"), subjectsWithout(UserGroup.key("alice")));
+    assertEquals(List.of("user alice"), subjectsWithout(UserGroup.key("staff")));
+    assertEquals(List.of("node s1", "node s2"), subjectsWithout(Counter.key(Counter.Kind.NODE, 0)));
+  }
+}

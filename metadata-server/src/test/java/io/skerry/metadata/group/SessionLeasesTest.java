@@ -1,0 +1,107 @@
+package io.skerry.metadata.group;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.model.Session;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.MemoryStore;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// When sessions end. A lease lasts 20 s.
+final class SessionLeasesTest {
+  private static final Session PLAIN = new Session(1, "user/alice", 0, 0);
+  private static final Session LOCKING = PLAIN.withLocks(1);
+
+  private long now;
+  private final MemoryStore rows = new MemoryStore();
+  private final SessionLeases leases = new SessionLeases(Duration.ofSeconds(20), () -> now);
+
+  private void commit(Session session) {
+    rows.commit(rows.appliedIndex() + 1, List.of(new Change.Put(session)));
+    assertFalse(expiredAfter(1));
+  }
+
+  private boolean expiredAfter(int seconds) {
+    now += Duration.ofSeconds(seconds).toNanos();
+    return !leases.expired(1, rows).isEmpty();
+  }
+
+  @Test
+  void oneThatIsAtWorkEndsAfterALeaseAndForGood() {
+    commit(PLAIN);
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(20));
+    assertTrue(expiredAfter(1));
+    assertTrue(leases.ends(PLAIN));
+    assertFalse(leases.rest(PLAIN.id()));
+  }
+
+  @Test
+  void oneThatIsDismissedIsNotRenewedAndKeepsItsLastLease() {
+    commit(LOCKING);
+    assertTrue(leases.renew(LOCKING.id()));
+    assertTrue(leases.dismiss(LOCKING.id()));
+    assertFalse(expiredAfter(15));
+    assertFalse(leases.renew(LOCKING.id()));
+    assertFalse(leases.dismiss(LOCKING.id()));
+    assertFalse(expiredAfter(5));
+    assertTrue(expiredAfter(1));
+    assertTrue(leases.ends(LOCKING));
+  }
+
+  @Test
+  void aNewLeaderWaitsForOneThatMayRest() {
+    commit(PLAIN);
+    assertFalse(expiredAfter(leases.restMillis() / 1_000 + 20));
+    assertTrue(expiredAfter(81));
+    assertTrue(leases.rest(PLAIN.id()));
+    assertFalse(leases.ends(PLAIN), "it has come back in time");
+  }
+
+  @Test
+  void aLockEndsARestWithAFullLease() {
+    commit(PLAIN);
+    assertFalse(expiredAfter(100));
+    commit(LOCKING);
+    assertFalse(expiredAfter(20));
+    assertTrue(expiredAfter(1));
+  }
+
+  @Test
+  void aUserHasOnlySoManyWhateverHisTokensMayDo() {
+    commit(new Session(2, "user/alice (read)", 0, 0));
+    for (int i = 1; i < SessionLeases.SESSIONS_MAX; i++) {
+      assertTrue(leases.admit("user/alice"));
+    }
+    assertFalse(leases.admit("user/alice"));
+    assertTrue(leases.admit("user/bob"));
+    assertFalse(expiredAfter(1));
+    assertTrue(leases.admit("user/alice"), "those that are not there count no more");
+  }
+
+  @Test
+  void oneWithoutLocksLastsWhileItsClientWaits() {
+    commit(PLAIN);
+    leases.bearWith(PLAIN.id(), Duration.ofSeconds(30));
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(50));
+    assertFalse(leases.ends(PLAIN));
+    assertTrue(expiredAfter(1));
+
+    leases.bearWith(PLAIN.id(), Duration.ofDays(1));
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(700));
+    assertTrue(expiredAfter(1));
+  }
+
+  @Test
+  void patienceKeepsNoLock() {
+    commit(LOCKING);
+    leases.bearWith(LOCKING.id(), Duration.ofSeconds(30));
+    assertTrue(expiredAfter(21));
+    assertTrue(leases.ends(LOCKING));
+  }
+}

@@ -1,0 +1,35 @@
+package io.skerry.metadata.health;
+
+import static io.skerry.metadata.model.Peer.State.LEARNING;
+import static io.skerry.metadata.model.Peer.State.REMOVED;
+import static io.skerry.metadata.model.Peer.State.SERVING;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.membership.HealthProblem;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class PeerHealthTest {
+  private static String advice(Peer.State... states) {
+    List<Peer> peers = new ArrayList<>();
+    for (Peer.State state : states) {
+      String name = "m" + peers.size();
+      peers.add(new Peer(name, new Node.Place("a", "r"), name + ":1", name + ":2", state));
+    }
+    List<HealthProblem> problems = new ArrayList<>();
+    PeerHealth.addNumber(peers, problems);
+    return problems.stream().map(HealthProblem::todo).collect(Collectors.joining());
+  }
+
+  @Test
+  void aVoteThatIsMissingIsTakenFromALearnerIfThereIsOne() {
+    assertEquals("", advice(SERVING, SERVING, SERVING, LEARNING));
+    assertTrue(advice(SERVING, SERVING, REMOVED).contains("skerry join"));
+    assertTrue(advice(SERVING, SERVING, LEARNING).contains("skerry node voter"));
+  }
+}

@@ -1,0 +1,163 @@
+package io.skerry.metadata.rules.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.cluster.SetNodeDuty;
+import io.skerry.metadata.command.erasure.AddStripes;
+import io.skerry.metadata.command.erasure.DissolveStripes;
+import io.skerry.metadata.command.erasure.ReviewStripes;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
+import io.skerry.metadata.model.BoundCoding;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteCopies;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/// What commands do with the fragments of namespaces that are bound to sites (ADR 0143), and with
+/// stripes that are not wanted (ADR 0144). Nodes 2, 4 and 6 stand at site a, nodes 1, 3 and 5 at b,
+/// node 7 at c.
+class BoundFragmentsTest {
+  private static final Coding CODING = new Coding(2, 1);
+  private static final SiteCopies HERE = SiteCopies.parse("a=2");
+  private static final List<Integer> AT_A = List.of(2, 4, 6);
+
+  private final Overlay state = new Overlay(new Scene().store());
+
+  @BeforeEach
+  void bind() throws RejectedException {
+    Node.Space space = new Node.Space(1L << 40, 1L << 39);
+    for (int id = 5; id <= 7; id++) {
+      Node.Place place = new Node.Place(List.of("b", "a", "c").get(id - 5), "r1");
+      state.put(new Node(id, "s" + id, Role.STORAGE, place, "host:" + id, true, space));
+    }
+    state.put(new Counter(Counter.Kind.PLACEMENT_GROUP, 0, 2));
+    state.put(state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow().withSites(HERE, 1));
+    run(new AddStripes(List.of(AT_A), BoundCoding.of(CODING, HERE)));
+    run(new AddStripes(List.of(List.of(1, 2, 7)), Optional.empty()));
+  }
+
+  private void run(Command command) throws RejectedException {
+    var _ = command.decide(state);
+  }
+
+  private void code(Optional<Coding> coding) throws RejectedException {
+    run(
+        NamespaceUpdates.coding(
+            Scene.ADMIN, "demo", coding.map(it -> new Namespace.CodingRule(it, 60))));
+  }
+
+  private void move(String name, String sites) throws RejectedException {
+    run(
+        NamespaceUpdates.of(
+            Scene.ADMIN,
+            name,
+            NamespaceUpdate.builder().sites(SiteCopies.parse(sites)).minReplicas(1)));
+  }
+
+  private List<Integer> chosen(SiteCopies sites, long seed) {
+    return Stripes.choose(state.clusterMap(), Stripes.Kind.of(CODING, sites), seed, AT_A).stream()
+        .map(group -> group.full().getFirst())
+        .toList();
+  }
+
+  private List<String> sitesOfFragments() {
+    return state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
+        .filter(PlacementGroup::striped)
+        .map(group -> group.sites().toString())
+        .distinct()
+        .toList();
+  }
+
+  private static void assertRefused(String words, Executable command) {
+    String message = String.valueOf(assertThrows(RejectedException.class, command).getMessage());
+    assertTrue(message.contains(words), message);
+  }
+
+  @Test
+  void nobodyGetsAStripeOfOtherSites() {
+    for (int seed = 0; seed < 20; seed++) {
+      assertEquals(AT_A, chosen(HERE, seed));
+      assertEquals(List.of(1, 2, 7), chosen(SiteCopies.ANYWHERE, seed));
+      assertEquals(List.of(), chosen(SiteCopies.parse("b=2"), seed));
+    }
+  }
+
+  @Test
+  void fragmentsGoWithTheirNamespaceAndCloseItsSitesUntilTheyAreThere() throws RejectedException {
+    move("demo", "b=2");
+
+    assertEquals(List.of("b=1", "anywhere"), sitesOfFragments());
+    assertRefused("moving", () -> SiteRules.requireArrived(state, SiteCopies.parse("b=2")));
+    run(new AddStripes(List.of(AT_A), BoundCoding.of(CODING, HERE))); // planned before
+    assertEquals(List.of("b=1", "anywhere"), sitesOfFragments());
+  }
+
+  @Test
+  void fragmentsDoNotGoWithANamespaceThatHasOneCopyAtTheirSite() throws RejectedException {
+    state.put(Scene.adoption(1).namespaces().getLast().withSites(SiteCopies.parse("a=1"), 1));
+
+    move("elsewhere", "b=1");
+
+    assertEquals(List.of("a=1", "anywhere"), sitesOfFragments());
+  }
+
+  @Test
+  void sitesAndDrainsThatLeaveAFragmentWithoutANodeAreRefused() {
+    assertRefused(
+        "bound to a=3; add a node at a", () -> run(new SetNodeDuty(6, Node.Duty.DRAINING)));
+    assertRefused("needs 3, one for each fragment", () -> move("demo", "c=1"));
+  }
+
+  @Test
+  void aCodingThatWouldBeLostWithOneOfSeveralSitesIsRefused() throws RejectedException {
+    code(Optional.of(CODING));
+    assertRefused("lost with one site", () -> move("demo", "a=1,b=1"));
+
+    code(Optional.empty());
+    move("demo", "a=1,b=1");
+    assertRefused("rs-4-2 would lie at a=3,b=3", () -> code(Optional.of(new Coding(4, 2))));
+    code(Optional.of(new Coding(3, 3)));
+  }
+
+  @Test
+  void onlyAStripeThatWasClosedAllTheTimeIsDissolved() throws RejectedException {
+    run(new DissolveStripes(stripes()));
+    assertEquals(2, stripes().size(), "open");
+    run(new ReviewStripes());
+    assertEquals(List.of(), chosen(HERE, 0));
+    List<List<PlacementGroup>> counted = stripes();
+
+    code(Optional.of(CODING));
+    run(new ReviewStripes());
+    assertEquals(AT_A, chosen(HERE, 0));
+    code(Optional.empty());
+    run(new ReviewStripes());
+    run(new DissolveStripes(counted));
+    assertEquals(List.of("a=1"), sitesOfFragments());
+
+    run(new DissolveStripes(stripes()));
+    assertEquals(List.of(), sitesOfFragments());
+    run(new SetNodeDuty(6, Node.Duty.DRAINING));
+    move("demo", "c=1");
+  }
+
+  private List<List<PlacementGroup>> stripes() {
+    return List.copyOf(Stripes.of(state.scan(PlacementGroup.all(), Integer.MAX_VALUE)));
+  }
+}

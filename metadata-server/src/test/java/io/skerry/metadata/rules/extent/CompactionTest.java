@@ -1,0 +1,278 @@
+package io.skerry.metadata.rules.extent;
+
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static io.skerry.metadata.command.Scene.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.compaction.ReplaceExtents;
+import io.skerry.metadata.command.compaction.SettleFragmented;
+import io.skerry.metadata.command.fs.CloneFile;
+import io.skerry.metadata.command.fs.OpenForWrite;
+import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.command.fs.Unlink;
+import io.skerry.metadata.command.gc.PurgeStep;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Fragmented;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.state.Change;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Files that fall into pieces are found by what is written to them, and a worker's steps come to
+/// an end: few extents, no dead bytes to speak of, and not much written for that.
+final class CompactionTest {
+  private static final Caller WORKER = new Caller("worker/w1", 0, 0, List.of(), true);
+  private static final int CHUNK = 16 << 20;
+  private static final int PAGE = 4_096;
+
+  private final Scene scene = new Scene();
+  private Inode file;
+  private long session;
+  private long worker;
+
+  @BeforeEach
+  void makeFile() {
+    file = scene.file(ALICE, "f", 0640);
+    session = scene.session(ALICE);
+    worker = scene.session(WORKER);
+  }
+
+  private void write(long offset, int length) {
+    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
+    scene.done(
+        scene.commit(ALICE, session, file, scene.written(session, chunk, offset, length, 3)));
+  }
+
+  private List<Extent> extents() {
+    return scene.store().scan(Extent.of(NAMESPACE, file.id()), 1 << 20);
+  }
+
+  private List<Fragmented> marks() {
+    return scene.store().all(Fragmented.class);
+  }
+
+  private long deadBytes() {
+    return scene.store().all(Chunk.class).stream()
+        .mapToLong(chunk -> chunk.length() - chunk.liveBytes())
+        .sum();
+  }
+
+  /// Does what a worker would do until nothing is left.
+  ///
+  /// @return bytes written again
+  private long compact() {
+    long written = 0;
+    for (int step = 0; !marks().isEmpty(); step++) {
+      assertTrue(step < 1_000, "no end: " + marks());
+      Fragmented mark = marks().get(0);
+      Stretch.Look look = Stretch.look(scene.store(), mark, CHUNK);
+      if (look.found().isPresent()) {
+        Stretch stretch = look.found().get();
+        scene.done(replacing(stretch.extents(), (int) (stretch.end() - stretch.start())));
+        written += stretch.end() - stretch.start();
+      } else {
+        scene.done(new SettleFragmented(mark, look.next()));
+      }
+    }
+    return written;
+  }
+
+  private ReplaceExtents replacing(List<Extent> extents, int length) {
+    ChunkId chunk = scene.chunks(WORKER, worker, 1).get(0);
+    long offset = extents.get(0).offset();
+    return new ReplaceExtents(
+        scene.tick(),
+        WORKER,
+        worker,
+        NAMESPACE,
+        file.id(),
+        extents,
+        file.fileKey(),
+        scene.written(worker, chunk, offset, length, 3));
+  }
+
+  @Test
+  void pagesWrittenHereAndThereComeTogetherAgain() {
+    long bytes = 4L * CHUNK + 5 * CHUNK / 2;
+    for (long offset = 0; offset < bytes; offset += CHUNK) {
+      write(offset, (int) Math.min(CHUNK, bytes - offset));
+    }
+    assertEquals(List.of(), marks(), "a file in large pieces is left alone");
+    Random random = new Random(5);
+    for (int i = 0; i < 1_500; i++) {
+      write(random.nextInt((int) (bytes / PAGE)) * (long) PAGE, PAGE);
+    }
+    assertTrue(extents().size() > 2_500, () -> extents().size() + " extents");
+    Inode before = scene.stat("f");
+
+    long written = compact();
+
+    assertTrue(extents().size() <= 20, () -> extents().size() + " extents are left");
+    assertTrue(written <= bytes, written + " bytes written for a file of " + bytes);
+    assertTrue(deadBytes() < 1 << 20, () -> deadBytes() + " dead bytes are left");
+    Inode after = scene.stat("f");
+    assertEquals(before.withExtras(after.extras()), after, "nobody can see it");
+    assertTrue(after.extras().layout() > 0, "but who has the extents loads them again");
+  }
+
+  @Test
+  void aFileThatGrowsLineByLineIsNotWrittenAgainAndAgain() {
+    long written = 0;
+    int lines = 6_000;
+    int line = 200;
+    for (int i = 0; i < lines; i++) {
+      write((long) i * line, line);
+      if (i % 500 == 0) {
+        written += compact();
+      }
+    }
+    written += compact();
+
+    assertTrue(extents().size() < 100, () -> extents().size() + " extents are left");
+    assertTrue(written < 10L * lines * line, written + " bytes written for " + lines * line);
+  }
+
+  @Test
+  void whatIsLeftOfAMostlyDeadChunkIsWrittenAgain() {
+    write(0, CHUNK);
+    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 1 << 20));
+    assertEquals(1, marks().size());
+
+    assertEquals(1 << 20, compact());
+    assertEquals(0, deadBytes());
+  }
+
+  @Test
+  void whatCloneAndFileShareIsNotWrittenForOneOfThem() {
+    write(0, CHUNK);
+    scene.done(new CloneFile(scene.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
+    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 1 << 20));
+
+    assertEquals(0, compact());
+  }
+
+  @Test
+  void pagesWithHolesBetweenStayApart() {
+    for (int i = 0; i < 500; i++) {
+      write(3L * i * PAGE, PAGE);
+    }
+    assertEquals(0, compact());
+    assertEquals(500, extents().size());
+  }
+
+  @Test
+  void whateverDiffersIsNotReplaced() {
+    write(0, 10);
+    write(10, 10);
+    write(30, 10);
+    List<Extent> seen = extents();
+    List<Extent> run = seen.subList(0, 2);
+    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(seen, 40));
+    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(run, 19));
+    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(List.of(), 20, run.get(0)));
+
+    write(5, 2);
+    scene.rejected(ErrorCode.VERSION_CONFLICT, replacing(run, 20));
+
+    List<Extent> now = extents();
+    List<Extent> hidden = new ArrayList<>(now.subList(0, 4));
+    hidden.remove(1);
+    scene.rejected(ErrorCode.VERSION_CONFLICT, replacing(hidden, 20));
+    scene.done(replacing(now.subList(0, 4), 20));
+    assertEquals(2, extents().size());
+    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
+    scene.rejected(ErrorCode.STALE, replacing(now.subList(0, 4), 20));
+  }
+
+  @Test
+  void aWorkerScattersNoBytes() {
+    write(0, 10);
+    ChunkId id = scene.chunks(WORKER, worker, 1).get(0);
+    NewChunk chunk =
+        scene.written(worker, id, 0, 10, 3).withJumps(List.of(new NewChunk.Jump(5, 50)));
+
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new ReplaceExtents(
+            scene.tick(), WORKER, worker, NAMESPACE, file.id(), extents(), file.fileKey(), chunk));
+  }
+
+  private ReplaceExtents replacing(List<Extent> none, int length, Extent like) {
+    ReplaceExtents some = replacing(List.of(like), length);
+    return new ReplaceExtents(
+        some.nowNanos(), WORKER, worker, NAMESPACE, file.id(), none, file.fileKey(), some.chunk());
+  }
+
+  @Test
+  void whoOutrunsTheWorkersIsSlowedDownAndNeverRefused() {
+    for (int i = 0; i < 20; i++) {
+      write((long) i * PAGE, PAGE);
+    }
+    long now = scene.nowMillis();
+    Fragmented crowded =
+        new Fragmented(NAMESPACE, file.id(), 0, Fragmentation.PIECES_MANY + 1, now);
+    scene.store().commit(scene.store().appliedIndex() + 1, List.of(new Change.Put(crowded)));
+    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
+    NewChunk more = scene.written(session, chunk, 1 << 20, PAGE, 3);
+
+    scene.rejected(ErrorCode.RETRY, scene.commit(ALICE, session, file, more));
+    while (scene.nowMillis() < now + 50) {
+      scene.tick();
+    }
+    scene.done(scene.commit(ALICE, session, file, more));
+  }
+
+  @Test
+  void marksGoWithTheirFile() {
+    for (int i = 0; i < 200; i++) {
+      write((long) i * PAGE, PAGE);
+    }
+    assertEquals(1, marks().size());
+    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
+    while (scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
+        == 1) {
+      // in steps
+    }
+    assertEquals(List.of(), marks());
+    assertEquals(List.of(), extents());
+  }
+
+  @Test
+  void whatWasErasedIsLeftAloneThoughTheNamespaceHasAKeyAgain() {
+    for (int i = 0; i < 64; i++) {
+      write((long) i * PAGE, PAGE);
+    }
+    assertEquals(1, marks().size());
+    adoptKey(new byte[0], 1);
+    adoptKey(new byte[40], 2);
+    ChunkDemand none = new ChunkDemand(session, 0, 7, List.of(), 0);
+    scene.done(new OpenForWrite(scene.tick(), ALICE, at("f"), scene.key(), none));
+    file = scene.stat("f");
+    for (int i = 64; i < 100; i++) {
+      write((long) i * PAGE, PAGE);
+    }
+
+    assertEquals(36L * PAGE, compact(), "only what was written under the new key");
+  }
+
+  private void adoptKey(byte[] key, int version) {
+    Namespace demo = scene.store().get(Namespace.key(NAMESPACE)).orElseThrow();
+    List<Namespace> changed = List.of(demo.withKey(key, version));
+    scene.done(new AdoptRoot(5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), changed));
+  }
+}

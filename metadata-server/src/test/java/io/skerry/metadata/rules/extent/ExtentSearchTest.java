@@ -1,0 +1,51 @@
+package io.skerry.metadata.rules.extent;
+
+import static io.skerry.metadata.command.Scene.ALICE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.ChunkId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Jumping finds what looking at every extent finds.
+class ExtentSearchTest {
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void amongPiecesAndHolesOfEverySize(long seed) {
+    Random random = new Random(seed);
+    Scene scene = new Scene();
+    Inode file = scene.file(ALICE, "f", 0644);
+    Overlay state = new Overlay(scene.store());
+    List<Extent> all = new ArrayList<>();
+    long end = 0;
+    while (all.size() < 500) {
+      long offset = end + (random.nextBoolean() ? 0 : size(random));
+      all.add(new Extent(Scene.NAMESPACE, file.id(), offset, new ChunkId(1, 1), 0, size(random)));
+      state.put(all.getLast());
+      end = all.getLast().end();
+    }
+
+    for (Extent at : all) {
+      for (long start : new long[] {at.offset(), at.end() - 1, at.end()}) {
+        ExtentSearch search = new ExtentSearch(state, file, start, /* seam= */ 0);
+        List<Extent> found = new ArrayList<>();
+        while (!search.ended()) {
+          found.addAll(search.next(1 + random.nextInt(200)));
+        }
+        assertEquals(all.stream().filter(it -> it.end() > start).toList(), found, "from " + start);
+      }
+    }
+  }
+
+  /// Mostly up to 8 KiB, now and then up to a chunk's.
+  private static int size(Random random) {
+    return 1 + random.nextInt(1 << random.nextInt(random.nextInt(30) == 0 ? 27 : 14));
+  }
+}

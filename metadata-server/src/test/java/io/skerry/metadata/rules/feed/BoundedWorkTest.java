@@ -1,0 +1,198 @@
+package io.skerry.metadata.rules.feed;
+
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.batch.Batch;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.Concatenate;
+import io.skerry.metadata.command.fs.CreateFile;
+import io.skerry.metadata.command.fs.MakeDirectory;
+import io.skerry.metadata.command.fs.MakeLink;
+import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.query.OpenForRead;
+import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Everybody waits while a command is executed: none reads a number of rows that is the product of
+/// two which its sender chooses. A row that is asked for by its key counts once for each batch.
+class BoundedWorkTest {
+  private final Scene scene = new Scene();
+  private long rows;
+  private long scans;
+
+  private final class Counting implements StateReader {
+    @Override
+    public <R extends Row> Optional<R> get(RowKey<R> key) {
+      rows++;
+      return scene.store().get(key);
+    }
+
+    @Override
+    public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
+      List<R> found = scene.store().scan(range, limit);
+      rows += found.size();
+      scans++;
+      return found;
+    }
+  }
+
+  private Outcome counted(Command command) {
+    return new Batch(new Counting()).execute(new Submission(ALICE, Optional.empty(), command));
+  }
+
+  private CommitFile pieces(long session, int count, long first, int stride) {
+    NewChunk[] chunks = new NewChunk[count];
+    for (int i = 0; i < count; i++) {
+      chunks[i] =
+          scene.written(
+              session, scene.chunks(ALICE, session, 1).getFirst(), first + (long) i * stride, 1, 3);
+    }
+    return scene.commit(ALICE, session, scene.stat("f"), chunks);
+  }
+
+  private static FileTarget in(InodeId directory, String name) {
+    return new FileTarget(Scene.NAMESPACE, directory, List.of(new Name(name)));
+  }
+
+  /// Directories below each other; answers the lowest.
+  private InodeId chain(String top, int depth) {
+    InodeId at = scene.directory(ALICE, top, 0755).id();
+    for (int i = 1; i < depth; i++) {
+      at =
+          new InodeId(
+              scene
+                  .done(new MakeDirectory(scene.tick(), ALICE, in(at, "d"), Mode.of(0755)))
+                  .ids()
+                  .get(0));
+    }
+    return at;
+  }
+
+  @Test
+  void scatteredWritesIntoAFileOfManyPiecesLookAtEachAboutOnce() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1_500, 0, 2));
+    CommitFile scattered = pieces(session, 500, 0, 6);
+
+    assertInstanceOf(Outcome.Done.class, counted(scattered));
+
+    assertTrue(rows < 20_000, rows + " rows");
+    scene.done(scattered);
+    assertEquals(1_500, scene.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+  }
+
+  @Test
+  void scatteredWritesDoNotPayForThoseBeforeThemInTheirBatch() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    shatter(file, 50_000);
+    Batch batch = new Batch(new Counting());
+
+    for (CommitFile commit : List.of(pieces(session, 200, 0, 250), pieces(session, 200, 9, 250))) {
+      Submission submission = new Submission(ALICE, Optional.empty(), commit);
+      assertInstanceOf(Outcome.Done.class, batch.execute(submission));
+    }
+
+    assertTrue(rows < 400 * 60 && scans < 400 * 4, rows + " rows in " + scans + " scans");
+  }
+
+  /// Extents of one byte, one behind the other, all in the file's first chunk.
+  private void shatter(Inode file, int extents) {
+    Chunk chunk = scene.store().all(Chunk.class).getFirst();
+    List<Change> changes = new ArrayList<>();
+    for (int i = 0; i < extents; i++) {
+      changes.add(new Change.Put(new Extent(Scene.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
+    }
+    changes.add(new Change.Put(chunk.withLiveBytes(extents)));
+    changes.add(new Change.Put(scene.stat("f").withContent(extents, 0, 0)));
+    scene.store().commit(scene.store().appliedIndex() + 1, changes);
+  }
+
+  @Test
+  void aPlaceAmongManyPiecesIsFoundWithoutThoseBeforeIt() throws Exception {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    shatter(file, 50_000);
+
+    assertInstanceOf(Outcome.Done.class, counted(pieces(session, 1, 40_000, 1)));
+    OpenForRead read = new OpenForRead(ALICE, at("f"), 40_000, 1, 0);
+    assertEquals(40_000, read.answer(new Counting()).extents().getFirst().offset());
+
+    assertTrue(rows < 300, rows + " rows");
+  }
+
+  @Test
+  void theChunksOfACommitCoverSoManyExtentsTogether() {
+    Inode file = scene.file(ALICE, "f", 0644);
+    long session = scene.session(ALICE);
+    scene.done(pieces(session, 1, 0, 1));
+    int each = FileContent.COVERED_MAX / 2 + 1;
+    shatter(file, 2 * each);
+    List<ChunkId> chunks = scene.chunks(ALICE, session, 2);
+    NewChunk first = scene.written(session, chunks.get(0), 0, each, 3);
+    NewChunk second = scene.written(session, chunks.get(1), each, each, 3);
+
+    scene.rejected(ErrorCode.FILE_TOO_LARGE, scene.commit(ALICE, session, file, first, second));
+
+    scene.done(scene.commit(ALICE, session, file, first));
+    scene.done(scene.commit(ALICE, session, file, second));
+  }
+
+  @Test
+  void aChangeOfAFileIsNotToldForAnyNumberOfDeepNames() {
+    scene.file(ALICE, "f", 0644);
+    for (int i = 0; i < 80; i++) {
+      scene.done(new MakeLink(scene.tick(), ALICE, at("f"), in(chain("c" + i, 100), "f")));
+    }
+
+    assertInstanceOf(Outcome.Done.class, counted(new Truncate(scene.tick(), ALICE, at("f"), 1)));
+
+    assertTrue(rows < FeedPen.DIRECTORIES_MAX + FeedPen.DEPTH_MAX, rows + " rows");
+  }
+
+  @Test
+  void deepFilesAreAppendedAFewAtATime() {
+    scene.file(ALICE, "f", 0644);
+    InodeId bottom = chain("c", 400);
+    List<FileTarget> sources = IntStream.range(0, 300).mapToObj(i -> in(bottom, "s" + i)).toList();
+    CreateFile.Empty empty =
+        new CreateFile.Empty(Scene.KEY, new ChunkDemand(0, 0, 0, List.of(), 0));
+    sources.forEach(
+        source -> scene.done(new CreateFile(scene.tick(), ALICE, source, Mode.of(0644), empty)));
+
+    scene.rejected(
+        ErrorCode.INVALID_ARGUMENT, new Concatenate(scene.tick(), ALICE, at("f"), sources));
+    scene.done(new Concatenate(scene.tick(), ALICE, at("f"), sources.subList(0, 200)));
+  }
+}

@@ -1,0 +1,143 @@
+package io.skerry.metadata.security;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.skerry.metadata.raft.TestPorts;
+import io.skerry.transport.security.KeyStoreText;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// A HashiCorp Vault of a test, set up by the commands of docs/keys.md. It keeps everything in
+/// memory. Tests that need it are skipped where no `vault` is on the path.
+public final class Vault implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final String ROOT = "root-of-a-test";
+  private static final String POLICY =
+      """
+      path "transit/encrypt/skerry" { capabilities = ["update"] }
+      path "transit/decrypt/skerry" { capabilities = ["update"] }
+      path "transit/rewrap/skerry"  { capabilities = ["update"] }
+      """;
+
+  private final Path directory;
+  private final int port;
+  private final Process server;
+
+  public Vault(Path directory) throws IOException {
+    this.directory = directory;
+    assumeTrue(installed(), "needs HashiCorp Vault on the PATH");
+    port = TestPorts.next();
+    TestPorts.next(); // it listens at the port above, too
+    server =
+        new ProcessBuilder(
+                "vault",
+                "server",
+                "-dev",
+                "-dev-tls",
+                "-dev-tls-cert-dir=" + directory,
+                "-dev-root-token-id=" + ROOT,
+                "-dev-no-store-token",
+                "-dev-listen-address=127.0.0.1:" + port)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("vault.log").toFile())
+            .start();
+    await("vault, see " + directory.resolve("vault.log"))
+        .atMost(PATIENCE)
+        .until(() -> exitOf("status") == 0);
+    run("secrets", "enable", "transit");
+    run("write", "-f", "transit/keys/skerry");
+    Path policy = directory.resolve("policy.hcl");
+    Files.writeString(policy, POLICY);
+    run("policy", "write", "skerry", policy.toString());
+    changeToken(run("token", "create", "-policy=skerry", "-period=768h", "-field=token"));
+  }
+
+  private static boolean installed() {
+    String path = System.getenv().getOrDefault("PATH", "");
+    return List.of(path.split(":", -1)).stream()
+        .anyMatch(place -> Files.isExecutable(Path.of(place, "vault")));
+  }
+
+  private Process command(String... words) throws IOException {
+    List<String> all = new ArrayList<>(List.of("vault"));
+    all.addAll(List.of(words));
+    ProcessBuilder command = new ProcessBuilder(all).redirectErrorStream(true);
+    command
+        .environment()
+        .putAll(
+            Map.of(
+                "VAULT_ADDR",
+                "https://127.0.0.1:" + port,
+                "VAULT_CACERT",
+                directory.resolve("vault-ca.pem").toString(),
+                "VAULT_TOKEN",
+                ROOT));
+    return command.start();
+  }
+
+  private int exitOf(String... words) throws IOException, InterruptedException {
+    Process process = command(words);
+    process.getInputStream().transferTo(OutputStream.nullOutputStream());
+    return process.waitFor();
+  }
+
+  private String run(String... words) throws IOException {
+    Process process = command(words);
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException("vault " + String.join(" ", words) + ": " + said);
+    }
+    return said;
+  }
+
+  /// As it stands in a key store.
+  public KeyStoreText.Transit entry() {
+    return new KeyStoreText.Transit(
+        "https://127.0.0.1:" + port,
+        "transit",
+        "skerry",
+        "",
+        directory.resolve("vault-token").toString(),
+        directory.resolve("vault-ca.pem").toString());
+  }
+
+  /// Writes a key store with this key only.
+  public void writeStore(Path file) throws IOException {
+    SecretFiles.create(
+        file, new KeyStoreText(List.of(entry())).text().getBytes(StandardCharsets.US_ASCII));
+  }
+
+  void rotate() throws IOException {
+    run("write", "-f", "transit/keys/skerry/rotate");
+  }
+
+  /// What older versions have wrapped opens nothing more.
+  void forgetBelow(int version) throws IOException {
+    run("write", "transit/keys/skerry/config", "min_decryption_version=" + version);
+  }
+
+  void changeToken(String text) throws IOException {
+    Path file = directory.resolve("vault-token");
+    Files.writeString(file, text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  /// Ends it, and all that it knows.
+  public void stop() {
+    server.destroyForcibly().onExit().join();
+  }
+
+  @Override
+  public void close() {
+    stop();
+  }
+}

@@ -1,0 +1,110 @@
+package io.skerry.testkit.availability;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.error.SkerryException;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.MetadataJoins;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Work goes on while a leader and a storage node die, and stops with one clear line without a
+/// majority.
+@ExtendWith(PrivateCluster.class)
+class FailoverTest {
+  private static final int FILES = 60;
+
+  private static final List<String> SERVERS = List.of("m1", "m2", "m3");
+
+  /// More than the first answer of an examination has findings.
+  private static final int CLONES = 40 * FILES;
+
+  @Test
+  void writesAndReadsGoOnThroughTheDeathOfALeaderAndOfAStorageNode(LocalCluster cluster)
+      throws Exception {
+    try (Skerry alice = cluster.connect("alice")) {
+      for (int i = 0; i < FILES; i++) {
+        if (i == FILES / 4) {
+          cluster.kill(cluster.awaitLeader(1));
+        }
+        if (i == FILES / 2) {
+          cluster.kill("s2");
+        }
+        Contents.write(alice.files(), "/demo/f" + i, Contents.of(i, 1000 * i + 1));
+      }
+      for (int i = 0; i < FILES; i++) {
+        byte[] expected = Contents.of(i, 1000 * i + 1);
+        assertArrayEquals(expected, Contents.read(alice.files(), "/demo/f" + i), "f" + i);
+      }
+    }
+  }
+
+  @Test
+  void anExaminationOutlivesItsServerAndTellsEachFindingOnce(LocalCluster cluster)
+      throws Exception {
+    MetadataJoins.bringBack(cluster, SERVERS);
+    try (Skerry alice = cluster.connect("alice");
+        Skerry admin = cluster.connect("admin")) {
+      alice.files().makeDirectory("/demo/clone", 0755);
+      for (int i = 0; i < FILES; i++) {
+        Contents.write(alice.files(), "/demo/clone/" + i, Contents.of(i, 20_000));
+      }
+      for (int i = 1; i < CLONES / FILES; i++) {
+        alice.files().cloneTree("/demo/clone", "/demo/clone" + i, false);
+      }
+      List<String> told = new ArrayList<>();
+      Consumer<CheckFinding> found =
+          finding -> {
+            if (told.isEmpty()) {
+              cluster.kill(cluster.awaitLeader(0));
+            }
+            told.add(finding.subject());
+          };
+      admin.cluster().examineContents(List.of("s1", "s2", "s3", "s4"), found);
+
+      told.removeIf(path -> !path.startsWith("/demo/clone"));
+      assertEquals(CLONES, told.size());
+      assertEquals(CLONES, Set.copyOf(told).size());
+    } finally {
+      MetadataJoins.bringBack(cluster, SERVERS);
+    }
+  }
+
+  @Test
+  void withoutAMajorityEveryCallEndsWithinItsDeadlineAndWorkResumesAfterwards(LocalCluster cluster)
+      throws Exception {
+    List<String> most = List.of("m1", "m2");
+    most.stream().filter(name -> cluster.server(name).alive()).forEach(cluster::kill);
+    Duration limit = Duration.ofSeconds(6);
+    try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withCallTimeout(limit))) {
+      Instant before = Instant.now();
+      SkerryException refused =
+          assertThrows(SkerryException.class, () -> alice.files().makeDirectory("/demo/x", 0755));
+      assertTrue(Duration.between(before, Instant.now()).compareTo(limit.multipliedBy(2)) < 0);
+      assertEquals(-1, String.valueOf(refused.getMessage()).indexOf('\n'));
+
+      most.forEach(cluster::restart);
+      cluster.awaitLeader(1);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(() -> alice.files().exists("/demo"));
+      alice.files().makeDirectory("/demo/y", 0755);
+      assertTrue(alice.files().exists("/demo/y"));
+    }
+  }
+}

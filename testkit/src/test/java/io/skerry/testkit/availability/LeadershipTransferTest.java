@@ -1,0 +1,35 @@
+package io.skerry.testkit.availability;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.testkit.cluster.ExclusiveCluster;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.MetadataJoins;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A leader that receives SIGTERM transfers its leadership before it exits.
+@ExclusiveCluster
+class LeadershipTransferTest {
+  private static final int STOPS_MAX = 3;
+  private static final List<String> SERVERS = List.of("m1", "m2", "m3");
+
+  /// The leader waits only a second for its successor, so a busy machine needs several attempts.
+  @Test
+  void aLeaderThatIsStoppedFollowsItsSuccessorBeforeItEnds(LocalCluster cluster) throws Exception {
+    String handedOver = "group 1: handed over before the stop";
+    String last = "";
+    MetadataJoins.bringBack(cluster, SERVERS);
+    for (int i = 0; i < STOPS_MAX && !last.contains(handedOver); i++) {
+      String leader = cluster.awaitLeader(1);
+      Path log = cluster.server(leader).log();
+      int before = Files.readString(log).length();
+      cluster.stop(leader);
+      last = Files.readString(log).substring(before);
+      MetadataJoins.bringBack(cluster, SERVERS);
+    }
+    assertTrue(last.contains(handedOver), last);
+  }
+}

@@ -1,0 +1,108 @@
+package io.skerry.testkit.availability;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.StatusRuntimeException;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.transport.Channels;
+import io.skerry.proto.rpc.OpenSessionReply;
+import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.RenewSessionRequest;
+import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An outage that is over within the time of a call costs a writer nothing but that time.
+final class ShortOutageTest {
+  private static final Duration LEASE = Duration.ofSeconds(2);
+  private static final byte[] BYTES = new byte[200_000];
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  static Path directory;
+
+  private static LocalCluster cluster;
+
+  @BeforeAll
+  static void start() {
+    ClusterSpec spec =
+        new ClusterSpec(1, 3, 1, "256m").withSetting("sessionLease", LEASE.toMillis() + "ms");
+    cluster = LocalCluster.start(spec, directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static Skerry waiting(int seconds) {
+    return Skerry.connect(
+        cluster.config("alice", "a").withCallTimeout(Duration.ofSeconds(seconds)));
+  }
+
+  @Test
+  void nodesThatAreDownAreWaitedForAndNotCalledFull() throws Exception {
+    cluster.stop("s1");
+    cluster.stop("s2");
+    cluster.awaitStorageNodesUp(1);
+    try (Skerry hasty = waiting(3);
+        Skerry patient = waiting(90)) {
+      FutureTask<Long> written = new FutureTask<>(() -> write(patient, "/demo/patient"));
+      Thread.ofVirtual().start(written);
+      SkerryException refused =
+          assertThrows(SkerryException.class, () -> write(hasty, "/demo/hasty"));
+      cluster.restart("s1");
+      assertEquals(BYTES.length, written.get());
+      assertEquals(ErrorCode.NOT_ENOUGH_COPIES, refused.errorCode());
+    }
+  }
+
+  private static long write(Skerry client, String path) throws IOException {
+    try (FileWriter writer = client.files().create(path, CreateOptions.defaults())) {
+      writer.write(BYTES);
+    }
+    return client.files().stat(path).size();
+  }
+
+  @Test
+  void aSessionLastsWhileItsClientWouldWait() {
+    try (Channels channels = new Channels(cluster.config("bob", "a").tls())) {
+      var sessions =
+          SessionServiceGrpc.newBlockingStub(
+              channels.metadata(cluster.metadataServers().getFirst()).channel());
+      OpenSessionRequest.Builder opening = OpenSessionRequest.newBuilder().setNamespace("demo");
+      OpenSessionReply patient = sessions.openSession(opening.setPatienceMillis(60_000).build());
+      OpenSessionReply hasty = sessions.openSession(opening.clearPatienceMillis().build());
+
+      await()
+          .atMost(LEASE.multipliedBy(15))
+          .pollInterval(LEASE.multipliedBy(2)) // a look that comes too early renews it
+          .untilAsserted(
+              () ->
+                  assertThrows(
+                      StatusRuntimeException.class, () -> sessions.renewSession(renewal(hasty))));
+      assertEquals(LEASE.toMillis(), sessions.renewSession(renewal(patient)).getLeaseMillis());
+    }
+  }
+
+  private static RenewSessionRequest renewal(OpenSessionReply of) {
+    return RenewSessionRequest.newBuilder()
+        .setGroup(of.getGroup())
+        .setSession(of.getSession())
+        .build();
+  }
+}

@@ -1,0 +1,80 @@
+package io.skerry.testkit.backup;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.metadata.store.Directories;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The volume of a metadata server is missing, or set back to a snapshot (ADR 0133).
+@Tag("e2e")
+class P1CopiedDisksTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final byte[] CONTENT = Contents.of(1, 300_000);
+
+  @TempDir Path directory;
+
+  @Test
+  void metadataThatIsMissingOrSetBackIsNotServed() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            new ClusterSpec(1, 3, 1, "256m").withProcesses("m1"), directory.resolve("cluster"))) {
+      ClusterNode server = cluster.server("m1");
+      Path data = server.directory().resolve("data");
+      cluster.kill("m1");
+      Path snapshot = Files.move(data, directory.resolve("snapshot"));
+      assertRefused(server, "mount its volume");
+      Directories.copy(snapshot, data);
+      cluster.restart("m1");
+      goOn(cluster);
+
+      cluster.killAll();
+      Path newest = Files.move(data, directory.resolve("newest"));
+      Files.move(snapshot, data);
+      cluster.restart("s1");
+      assertRefused(server, "s1 proves that it was at");
+      assertRefused(server, "see " + data.resolve("set-back"));
+
+      Files.move(data, snapshot);
+      Files.move(newest, data);
+      cluster.restart("m1");
+      cluster.restart("s2");
+      try (Skerry admin = cluster.connect("admin")) {
+        assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/later"));
+      }
+    }
+  }
+
+  /// Makes more entries than a start does, until s1 has written down a mark of them.
+  private static void goOn(LocalCluster cluster) throws IOException {
+    Path mark = cluster.server("s1").directory().resolve("data/mark-1");
+    try (Skerry admin = cluster.connect("admin")) {
+      Contents.write(admin.files(), "/demo/later", CONTENT);
+      for (int i = 0; i < 200; i++) {
+        admin.files().makeDirectory("/demo/d" + i, 0755);
+      }
+    }
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> ByteBuffer.wrap(Files.readAllBytes(mark)).getLong() > 200);
+  }
+
+  private static void assertRefused(ClusterNode server, String why) {
+    String said = server.startRefused().error().toString();
+    assertTrue(said.contains(why), said);
+  }
+}

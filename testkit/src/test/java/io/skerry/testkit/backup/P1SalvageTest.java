@@ -1,0 +1,113 @@
+package io.skerry.testkit.backup;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.metadata.server.Main;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The majority of the metadata servers is lost, and nobody has made a backup. What a survivor has,
+/// most of it in its log alone, becomes a cluster with every file.
+@Tag("e2e")
+class P1SalvageTest {
+  private static final int FILES = 12;
+
+  @TempDir Path directory;
+
+  @Test
+  void whatHasReachedOneSurvivorOutlivesTheMajority() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            new ClusterSpec(3, 3, 1, "256m").withProcesses("m2"), directory.resolve("cluster"))) {
+      try (Skerry admin = cluster.connect("admin")) {
+        write(admin, 0, FILES / 2);
+        cluster.kill("m1"); // nothing is acknowledged from now on that m2 has not
+        write(admin, FILES / 2, FILES);
+      }
+      assertRefused("in use by a running server", () -> salvage(cluster, "m2"));
+      cluster.kill("m2");
+      cluster.kill("m3");
+      Files.delete(data(cluster, "m3").resolve("group-0/state/identity"));
+      Files.delete(data(cluster, "m3").resolve("group-1/state/identity"));
+      assertRefused("group 0 cannot be read", () -> salvage(cluster, "m3"));
+      Map<Path, Integer> before = contents(data(cluster, "m2"));
+
+      String report = String.join("\n", salvage(cluster, "m1", "m2", "m3"));
+
+      assertTrue(report.contains("group 1 from " + data(cluster, "m2")), report);
+      assertTrue(report.contains("passed over " + data(cluster, "m3")), report);
+      assertEquals(before, contents(data(cluster, "m2")));
+      assertRefused("name a new file", () -> salvage(cluster, "m2"));
+      cluster.restoreMetadata(directory.resolve("backup"));
+      cluster.awaitStorageNodesUp(3);
+      assertWhole(cluster);
+    }
+  }
+
+  private static void assertWhole(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      for (int i = 0; i < FILES; i++) {
+        assertArrayEquals(content(i), Contents.read(admin.files(), "/demo/f" + i));
+      }
+      admin.files().rename("/demo/f0", "/demo/renamed", false);
+      List<CheckFinding> findings = new ArrayList<>();
+      assertTrue(admin.cluster().examine(findings::add) > FILES);
+      assertEquals(List.of(), findings);
+    }
+  }
+
+  private List<String> salvage(LocalCluster cluster, String... servers) throws IOException {
+    return Main.salvage(
+        directory.resolve("backup"),
+        directory.resolve("cluster/keys/master.key"),
+        Stream.of(servers).map(name -> data(cluster, name)).toList());
+  }
+
+  private static Path data(LocalCluster cluster, String server) {
+    return cluster.server(server).directory().resolve("data");
+  }
+
+  private static Map<Path, Integer> contents(Path tree) throws IOException {
+    Map<Path, Integer> hashes = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(tree)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
+      }
+    }
+    return hashes;
+  }
+
+  private static void assertRefused(String why, Executable attempt) {
+    String said = assertThrows(IOException.class, attempt).toString();
+    assertTrue(said.contains(why), said);
+  }
+
+  private static void write(Skerry client, int from, int to) throws IOException {
+    for (int i = from; i < to; i++) {
+      Contents.write(client.files(), "/demo/f" + i, content(i));
+    }
+  }
+
+  private static byte[] content(int i) {
+    return Contents.of(i, i % 2 == 0 ? 100 : 300_000);
+  }
+}

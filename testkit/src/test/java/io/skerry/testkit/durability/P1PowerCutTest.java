@@ -1,0 +1,184 @@
+package io.skerry.testkit.durability;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.error.SkerryException;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.Requires.Feature;
+import io.skerry.testkit.fault.PluggedDisk;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P1 when the power of a whole room fails: every machine loses what it had not synced, at the same
+/// moment. What was acknowledged is there afterwards, whole, and the metadata fits together.
+@Tag("e2e")
+@Requires(Feature.LOOP_DEVICES)
+class P1PowerCutTest {
+  private static final int METADATA_MEBIBYTES = 512;
+  private static final int STORAGE_MEBIBYTES = 384;
+  private static final int CUTS = 2;
+  private static final int WRITERS = 3;
+
+  /// Acknowledged in each round before the power fails.
+  private static final int ENOUGH = 60;
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  @TempDir Path directory;
+
+  private final Map<String, PluggedDisk> disks = new ConcurrentHashMap<>();
+  private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
+
+  @AfterEach
+  void unmount() {
+    disks.values().forEach(PluggedDisk::close);
+  }
+
+  private void onItsOwnDisk(ClusterNode server) {
+    int mebibytes = server.name().startsWith("m") ? METADATA_MEBIBYTES : STORAGE_MEBIBYTES;
+    disks.put(server.name(), PluggedDisk.under(server.directory().resolve("data"), mebibytes));
+  }
+
+  @Test
+  void everythingAcknowledgedIsThereAfterThePowerHasFailed() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            ClusterSpec.standard().withProcesses(),
+            directory.resolve("cluster"),
+            this::onItsOwnDisk)) {
+      othersGoOnWhileADiskHangs(cluster, "s2");
+      othersGoOnWhileADiskHangs(cluster, cluster.awaitLeader(1));
+      othersGoOnWithoutADiskThatFails(cluster, "s1");
+      othersGoOnWithoutADiskThatFails(cluster, cluster.awaitLeader(1));
+      for (int round = 0; round < CUTS; round++) {
+        writeUntilThePowerFails(cluster, round);
+        disks.values().forEach(PluggedDisk::plugIn);
+        cluster.servers().forEach(server -> cluster.restart(server.name()));
+        cluster.awaitLeader(1);
+        cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
+        try (Skerry alice = cluster.connect("alice");
+            Skerry admin = cluster.connect("admin")) {
+          for (Map.Entry<String, Integer> file : acknowledged.entrySet()) {
+            byte[] expected = Contents.of(file.getValue(), lengthOf(file.getValue()));
+            byte[] there = Contents.read(alice.files(), file.getKey());
+            assertArrayEquals(expected, there, file.getKey() + ", round " + round);
+          }
+          List<CheckFinding> findings = new ArrayList<>();
+          assertTrue(admin.cluster().examine(findings::add) > 0);
+          assertEquals(List.of(), findings);
+        }
+      }
+    }
+  }
+
+  /// No write to the disk of one server ends for a while, as before it fails.
+  private void othersGoOnWhileADiskHangs(LocalCluster cluster, String name) throws Exception {
+    PluggedDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
+    try (Skerry alice = cluster.connect("alice");
+        Skerry admin = cluster.connect("admin")) {
+      disk.hang();
+      try {
+        for (int i = 0; i < 10; i++) {
+          Contents.write(alice.files(), "/demo/hung-" + name + i, Contents.of(i, lengthOf(i)));
+          acknowledged.put("/demo/hung-" + name + i, i);
+        }
+      } finally {
+        disk.goOn();
+      }
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() -> admin.cluster().health().debts() == 0);
+    }
+  }
+
+  /// Every access to the disk of one server is an error from now on.
+  private void othersGoOnWithoutADiskThatFails(LocalCluster cluster, String name) throws Exception {
+    PluggedDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
+    try (Skerry alice = cluster.connect("alice")) {
+      disk.cut();
+      for (int i = 0; i < 10; i++) {
+        Contents.write(alice.files(), "/demo/" + name + i, Contents.of(i, lengthOf(i)));
+        acknowledged.put("/demo/" + name + i, i);
+      }
+    }
+    try (Skerry admin = cluster.connect("admin")) {
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> down(admin, name));
+    }
+    if (cluster.server(name).alive()) {
+      cluster.kill(name); // it stays away by itself until somebody has looked at the disk
+    }
+    disk.plugIn();
+    cluster.restart(name);
+    cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
+  }
+
+  private static boolean down(Skerry admin, String name) throws SkerryException {
+    return admin.cluster().describe().nodes().stream()
+        .anyMatch(node -> node.name().equals(name) && !node.state().equals("up"));
+  }
+
+  private void writeUntilThePowerFails(LocalCluster cluster, int round) throws Exception {
+    CountDownLatch enough = new CountDownLatch(ENOUGH);
+    AtomicBoolean failed = new AtomicBoolean();
+    List<Thread> writers = new ArrayList<>();
+    try (Skerry alice =
+        Skerry.connect(cluster.config("alice", "a").withCallTimeout(Duration.ofSeconds(3)))) {
+      for (int i = 0; i < WRITERS; i++) {
+        int first = (round * WRITERS + i) * 100_000;
+        writers.add(Thread.ofPlatform().start(() -> write(alice, first, enough, failed)));
+      }
+      assertTrue(enough.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "the writers have halted");
+      disks.values().parallelStream().forEach(PluggedDisk::cut);
+      failed.set(true);
+      cluster.killAll();
+      for (Thread writer : writers) {
+        writer.join(PATIENCE);
+        assertFalse(writer.isAlive());
+      }
+    }
+  }
+
+  private void write(Skerry alice, int first, CountDownLatch enough, AtomicBoolean failed) {
+    for (int i = first; !failed.get(); i++) {
+      String path = "/demo/f" + i;
+      try (FileWriter writer = alice.files().create(path, CreateOptions.defaults())) {
+        writer.write(Contents.of(i, lengthOf(i)));
+      } catch (IOException e) {
+        continue; // not acknowledged, so nothing is expected of it
+      }
+      acknowledged.put(path, i);
+      enough.countDown();
+    }
+  }
+
+  /// In streams, in one message, and with the metadata.
+  private static int lengthOf(int i) {
+    return i % 10 == 0 ? 2_500_000 : i % 2 == 0 ? 70_000 + 37 * (i % 1_000) : 1 + 37 * (i % 100);
+  }
+}

@@ -1,0 +1,168 @@
+package io.skerry.testkit.operations;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileReader;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P10: servers keep what was removed, bring it back, and let go of it by themselves.
+@ExtendWith(SharedCluster.class)
+@Order(1)
+class P10TrashTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int LENGTH = 100_000;
+
+  @TempDir Path home;
+
+  private String done(String line) {
+    CliRun.Result result = new CliRun(home).run(List.of(line.split(" ")));
+    assertEquals(0, result.exitCode(), () -> line + ": " + result.err());
+    return result.out();
+  }
+
+  private String failed(String line) {
+    CliRun.Result result = new CliRun(home).run(List.of(line.split(" ")));
+    assertEquals(1, result.exitCode(), () -> line + ": " + result.out());
+    assertEquals(1, result.errorLines().size(), result::err);
+    return result.err();
+  }
+
+  private static void create(Skerry admin, String name) throws SkerryException {
+    admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice").withMode(0755));
+  }
+
+  @Test
+  void whatWasRemovedComesBackWithItsContentAndOthersSeeNothing(LocalCluster cluster)
+      throws Exception {
+    CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice")) {
+      FileSystem files = alice.files();
+      create(admin, "attic");
+      assertTrue(done("--as admin namespace set attic trash=2h").contains("trash=2h"));
+      files.makeDirectories("/attic/photos/2024", 0755);
+      Contents.write(files, "/attic/photos/2024/a", Contents.of(1, LENGTH));
+
+      done("rm -r /attic/photos");
+      assertFalse(files.exists("/attic/photos"));
+      assertTrue(done("trash list /attic").contains("/attic/photos/"));
+      assertEquals("", done("--as bob trash list /attic"));
+      assertTrue(failed("--as bob trash restore /attic/photos").contains("not in the trash"));
+      done("trash restore /attic/photos");
+      assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/2024/a"));
+
+      // As programs do it that know nothing of trees.
+      try (FileReader open = files.openHeld("/attic/photos/2024/a")) {
+        files.delete("/attic/photos/2024/a");
+        files.removeDirectory("/attic/photos/2024");
+        files.removeDirectory("/attic/photos");
+        assertEquals(1, open.read(LENGTH - 1, new byte[1], 0, 1));
+      }
+      done("trash restore -r /attic/photos");
+      assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/2024/a"));
+
+      done("rm /attic/photos/2024/a");
+      Contents.write(files, "/attic/photos/2024/a", Contents.of(2, LENGTH));
+      assertTrue(failed("trash restore /attic/photos/2024/a").contains("--to"));
+      assertTrue(failed("trash restore /attic/photos/2024/a --to /demo/a").contains("/demo/a"));
+      done("trash restore /attic/photos/2024/a --to /attic/photos/old");
+      assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/old"));
+
+      done("rm /attic/photos/old");
+      assertTrue(done("trash empty /attic").contains("1 removed for good"));
+      done("rm -r --skip-trash /attic/photos");
+      assertEquals("", done("trash list /attic"));
+      await().atMost(PATIENCE).until(() -> files.space("attic").contentBytes() == 0);
+    }
+  }
+
+  @Test
+  void serversLetGoOfWhatIsOldAndMakeRoomInAFullNamespace(LocalCluster cluster) throws Exception {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice")) {
+      FileSystem files = alice.files();
+      create(admin, "brim");
+      admin
+          .cluster()
+          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+      admin
+          .cluster()
+          .updateNamespace(
+              "brim", NamespaceUpdate.builder().quotaBytes(3L * LENGTH).quotaInodes(0).build());
+      Contents.write(files, "/brim/a", Contents.of(1, 2 * LENGTH));
+      files.delete("/brim/a");
+
+      SkerryException refused =
+          assertThrows(
+              SkerryException.class,
+              () -> Contents.write(files, "/brim/b", Contents.of(2, 2 * LENGTH)));
+      assertEquals(ErrorCode.QUOTA_EXCEEDED, refused.errorCode(), refused::getMessage);
+      await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
+      // Use a new file: reopening /brim/b would keep its open-file lease for a full minute.
+      Contents.write(files, "/brim/c", Contents.of(2, 2 * LENGTH));
+
+      files.delete("/brim/c");
+      assertTrue(files.trash().list("/brim").iterator().hasNext());
+      admin
+          .cluster()
+          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofSeconds(1)).build());
+      await().atMost(PATIENCE).until(() -> !files.trash().list("/brim").iterator().hasNext());
+      await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
+    }
+  }
+
+  @Test
+  void whileNothingIsPurgedNoMoreGoesToMakeRoom(LocalCluster cluster) throws Exception {
+    CliRun.of(cluster, home, List.of("admin"));
+    try (Skerry admin = cluster.connect("admin")) {
+      FileSystem files = admin.files();
+      create(admin, "paused");
+      admin
+          .cluster()
+          .updateNamespace("paused", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+      for (int i = 0; i < 100; i++) {
+        files.makeDirectory("/paused/d", 0755);
+        files.removeDirectory("/paused/d");
+      }
+      done("job pause reclaim 10m");
+      try {
+        admin
+            .cluster()
+            .updateNamespace(
+                "paused", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(102).build());
+        await().atMost(PATIENCE).until(() -> trashed("/paused") < 100);
+        await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
+        String explained = done("explain namespace paused");
+        assertTrue(explained.contains("trash: 1d"), explained);
+        assertTrue(explained.contains("/paused is short of quota"), explained);
+      } finally {
+        done("job resume reclaim");
+      }
+    }
+  }
+
+  private long trashed(String path) {
+    return done("trash list " + path).lines().filter(line -> line.contains(path)).count();
+  }
+}

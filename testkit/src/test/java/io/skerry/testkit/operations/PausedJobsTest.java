@@ -1,0 +1,83 @@
+package io.skerry.testkit.operations;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.HealthReport;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.StatusPages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An administrator stops what the cluster does by itself, and lets it go on.
+@ExtendWith(PrivateCluster.class)
+class PausedJobsTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int FILES = 8;
+  private static final int BYTES = 100_000; // too large to be kept with the metadata
+
+  /// Alone at its site, and so in every placement group.
+  private static final String NODE = "s2";
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void resume(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().pauseJob("repair", Duration.ZERO);
+    }
+  }
+
+  @Test
+  void missingCopiesAreNotMadeWhileRepairIsPaused(LocalCluster cluster) throws Exception {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice")) {
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+      write(alice, "before");
+      assertEquals(0, cli.run(List.of("job", "pause", "repair", "1h")).exitCode());
+      assertTrue(cli.run(List.of("job", "list")).out().contains("paused for 60 min"));
+      assertTrue(cli.run(List.of("explain", "repair")).out().contains("skerry job resume repair"));
+
+      cluster.kill(NODE);
+      write(alice, "without");
+      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() > 0);
+      cluster.restart(NODE);
+      alice.files().deleteTreeForGood("/demo/before");
+      // Both travel with the same answers: it does what it is told, and is told of no copies.
+      await().atMost(PATIENCE).until(() -> metric(cluster, "deleted") > 0);
+      assertEquals(0, metric(cluster, "fetched"));
+      HealthReport health = admin.cluster().health();
+      assertTrue(health.debts() > 0, health.toString());
+
+      assertEquals(0, cli.run(List.of("job", "resume", "repair")).exitCode());
+      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() == 0);
+      assertTrue(metric(cluster, "fetched") > 0);
+
+      CliRun.Result unknown = cli.run(List.of("job", "pause", "lunch", "1h"));
+      assertEquals(1, unknown.exitCode());
+      assertTrue(unknown.err().contains("skerry job list"), unknown.err());
+    }
+  }
+
+  private static double metric(LocalCluster cluster, String what) {
+    return StatusPages.metric(cluster, NODE, "skerry_storage_chunks_" + what);
+  }
+
+  private static void write(Skerry alice, String name) throws IOException {
+    alice.files().makeDirectory("/demo/" + name, 0755);
+    for (int i = 0; i < FILES; i++) {
+      Contents.write(alice.files(), "/demo/" + name + "/f" + i, Contents.of(i, BYTES));
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.skerry.testkit.operations;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.CallOptions;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.UpgradeStatus;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.transport.Channels;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
+import io.skerry.proto.rpc.HealthRequest;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.security.RoleGate;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A rolling upgrade to a synthetic format level: finalization waits for the last server, and
+/// servers without that level are refused afterwards.
+@Tag("e2e")
+class UpgradeTest {
+  private static final Map<String, String> NEWER = Map.of(FormatLevel.SYNTHETIC_VARIABLE, "true");
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  @TempDir Path directory;
+
+  @Test
+  void theLevelRisesWithTheLastServerAndNeverFalls() throws Exception {
+    ClusterSpec spec = new ClusterSpec(1, 0, 1, "256m").withProcesses();
+    try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
+        Skerry admin = cluster.connect("admin")) {
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+      List<String> raise = List.of("upgrade", "--finalize");
+
+      cluster.addStorageNode();
+      cluster.awaitStorageNodesUp(1);
+      upgrade(cluster, "m1");
+      awaitLevels(admin, FormatLevel.NEWEST);
+      assertRefused(cli.run(raise), "remove storage/s1");
+
+      upgrade(cluster, "s1");
+      awaitLevels(admin, FormatLevel.SYNTHETIC);
+      assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
+      assertNoVoteWithoutALevel(cluster);
+      assertEquals(0, cli.run(raise).exitCode());
+      assertEquals(FormatLevel.SYNTHETIC, admin.cluster().upgrade().formatLevel());
+
+      for (String name : List.of("s1", "m1")) {
+        cluster.kill(name);
+        cluster.server(name).environment(Map.of());
+        ClusterNode.Ended ended = cluster.server(name).startRefused();
+        assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
+      }
+    }
+  }
+
+  /// Pre-release builds do not send the format header.
+  private static void assertNoVoteWithoutALevel(LocalCluster cluster) throws SkerryException {
+    List<String> servers = cluster.metadataServers();
+    Path identity = cluster.server("m1").directory().resolve("conf/tls");
+    var vote =
+        ClusterServiceGrpc.getHealthMethod().toBuilder()
+            .setFullMethodName(RoleGate.RAFT_SERVICE + "/RequestVote")
+            .build();
+    try (Channels channels = new Channels(ClientConfig.ofIdentity(identity, servers).tls())) {
+      var call =
+          channels
+              .metadata(servers.getFirst())
+              .channel()
+              .newCall(vote, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE));
+      Exception refusal =
+          assertThrows(
+              StatusRuntimeException.class,
+              () -> ClientCalls.blockingUnaryCall(call, HealthRequest.getDefaultInstance()));
+      assertTrue(refusal.toString().contains("pre-release build"), refusal::toString);
+    }
+  }
+
+  private static void upgrade(LocalCluster cluster, String name) {
+    cluster.stop(name);
+    cluster.server(name).environment(NEWER);
+    cluster.restart(name);
+  }
+
+  private static void awaitLevels(Skerry admin, int ofStorage) {
+    UpgradeStatus expected =
+        new UpgradeStatus(
+            FormatLevel.NEWEST,
+            Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", ofStorage));
+    await().atMost(PATIENCE).ignoreExceptions().until(admin.cluster()::upgrade, expected::equals);
+  }
+
+  private static void assertRefused(CliRun.Result result, String words) {
+    assertEquals(1, result.exitCode(), result::toString);
+    assertTrue(result.err().contains(words), result::err);
+  }
+}

@@ -1,0 +1,150 @@
+package io.skerry.testkit.replication;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.StatusPages;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P6: contents go from one coding to another and back into copies, while servers die and without a
+/// change that readers could see. Then the cluster may shrink.
+@Tag("e2e")
+class P6RecodingTest {
+  /// A chunk whose cutting has failed is tried again after two minutes.
+  private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+  private static final Duration AGE = Duration.ofSeconds(1);
+
+  /// One chunk, longer than a worker can write.
+  private static final byte[] LARGE = Contents.of(1, 34 << 20);
+
+  private static final byte[] TEXT = Contents.shrinking(2, 3 << 20);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void fragmentsFollowTheCodingOfTheirNamespace() throws Exception {
+    ClusterSpec spec =
+        new ClusterSpec(1, 4, 1, "192m")
+            .withProcesses("w1")
+            .withCapacity(1L << 30)
+            .withSetting("openFileLease", "2s")
+            .withSetting("nodeLease", "3s")
+            .withSetting("placement.groupsPerNode", "2");
+    try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
+        Skerry admin = Skerry.connect(cluster.config("admin", "a").withMemoryBytes(128L << 20))) {
+      ClusterAdmin calls = admin.cluster();
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
+      calls.createNamespace(NamespaceSpec.of("old").withCopies(2, 2).withSizes(1 << 16, 64 << 20));
+      calls.updateNamespace(
+          "old",
+          NamespaceUpdate.builder()
+              .erasureCoding(new Coding(3, 1))
+              .erasureCodingAfter(AGE)
+              .build());
+      Contents.write(admin.files(), "/old/large", LARGE);
+      Contents.write(admin.files(), "/old/text", TEXT);
+      admin.files().cloneFile("/old/text", "/old/clone", 0600);
+      FileStatus before = admin.files().stat("/old/large");
+      cluster.addWorker("w1");
+      await().atMost(PATIENCE).until(() -> old(calls).codedBytes() == LARGE.length + TEXT.length);
+      awaitChunks(cluster, 2 * 4);
+      assertThrows(SkerryException.class, () -> calls.drainNode("s4"));
+
+      try (FileReader reader = admin.files().open("/old/large")) {
+        toAnotherCoding(cluster, calls, cli);
+        byte[] read = new byte[LARGE.length];
+        for (int at = 0; at < read.length; ) {
+          at += reader.read(at, read, at, read.length - at);
+        }
+        assertArrayEquals(LARGE, read);
+      }
+      calls.updateNamespace("old", NamespaceUpdate.builder().disableErasureCoding().build());
+      cluster.kill("s1");
+      assertEquals(LARGE.length + 2L * TEXT.length, calls.startRecoding("old"));
+      await().atMost(PATIENCE).until(() -> old(calls).recodingBytes() == 0);
+      assertEquals(0, old(calls).codedBytes());
+      cluster.restart("s1");
+
+      awaitChunks(cluster, 5 * 2);
+      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> calls.drainNode("s4"));
+      assertEquals(before, admin.files().stat("/old/large"));
+      assertArrayEquals(LARGE, Contents.read(admin.files(), "/old/large"));
+      assertArrayEquals(TEXT, Contents.read(admin.files(), "/old/text"));
+      assertArrayEquals(TEXT, Contents.read(admin.files(), "/old/clone"));
+      cli.succeed("fsck");
+    }
+  }
+
+  /// The order outlives the server that took it.
+  private static void toAnotherCoding(LocalCluster cluster, ClusterAdmin calls, CliRun cli)
+      throws IOException {
+    calls.updateNamespace(
+        "old",
+        NamespaceUpdate.builder().erasureCoding(new Coding(2, 1)).erasureCodingAfter(AGE).build());
+    String refusal = cli.run(List.of("--as", "alice", "namespace", "recode", "old")).err();
+    assertTrue(refusal.contains("administrator"), refusal);
+    cluster.pause("w1");
+    String begun = cli.succeed("namespace", "recode", "old");
+    assertTrue(begun.contains("up to 37M to rs-2-1"), begun);
+    cli.succeed("namespace", "recode", "old", "--stop");
+    assertEquals(0, old(calls).recodingBytes());
+    calls.startRecoding("old");
+    cluster.kill("m1");
+    cluster.restart("m1");
+    cluster.resume("w1");
+
+    await().atMost(PATIENCE).ignoreExceptions().until(() -> old(calls).recodingBytes() == 0);
+    await()
+        .atMost(PATIENCE)
+        .until(() -> old(calls).codedBytes() == LARGE.length + 2L * TEXT.length);
+    // Three of the large file, and the clone has its own.
+    awaitChunks(cluster, 5 * 3);
+  }
+
+  private static NamespaceStatus old(ClusterAdmin calls) throws IOException {
+    return calls.namespaces().stream()
+        .filter(it -> it.name().equals("old"))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private static void awaitChunks(LocalCluster cluster, int expected) {
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(300))
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> {
+              int sum = 0;
+              for (String node : List.of("s1", "s2", "s3", "s4")) {
+                sum += (int) StatusPages.metric(cluster, node, "skerry_storage_chunks ");
+              }
+              assertEquals(expected, sum);
+            });
+  }
+}

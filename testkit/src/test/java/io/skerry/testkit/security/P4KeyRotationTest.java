@@ -1,0 +1,212 @@
+package io.skerry.testkit.security;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.KeyStatus;
+import io.skerry.client.admin.MasterKeyStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import io.skerry.transport.security.KeyStoreText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The keys of a namespace and of the cluster are changed while a client writes and reads, and
+/// leaders die in the midst of it. Then the former master key is gone, every server starts again
+/// without it, and every file is read. Once the namespace's key is destroyed nobody reads any of
+/// them; only a backup from before brings them back.
+@Tag("e2e")
+class P4KeyRotationTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration POLL = Duration.ofMillis(300);
+  private static final int FILES = 60;
+
+  @TempDir Path directory;
+
+  @Test
+  void keysChangeUnderClientsAndAreDestroyedForGood() throws Exception {
+    ClusterSpec spec =
+        new ClusterSpec(3, 3, 1, "256m").withProcesses("m.").withSetting("nodeLease", "3s");
+    Path backup = directory.resolve("backup");
+    try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"))) {
+      Path keyFile = directory.resolve("cluster/keys/master.key");
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+      try (Skerry alice = cluster.connect("alice");
+          Skerry admin = cluster.connect("admin")) {
+        for (int i = 0; i < FILES; i++) {
+          Contents.write(alice.files(), path(i), content(i));
+        }
+        AtomicBoolean stop = new AtomicBoolean();
+        AtomicInteger written = new AtomicInteger();
+        CompletableFuture<Void> client =
+            CompletableFuture.runAsync(() -> work(cluster, stop, written));
+
+        rotateNamespace(cluster, cli, admin);
+        rotateMaster(cluster, cli, admin, keyFile);
+
+        int before = written.get();
+        await().atMost(PATIENCE).until(() -> written.get() > before || client.isDone());
+        stop.set(true);
+        client.join();
+        cluster.killAll();
+        cluster.servers().forEach(server -> cluster.restart(server.name()));
+        cluster.awaitStorageNodesUp(3);
+        readAll(alice);
+        assertEquals(0, cli.run(List.of("backup", "create", backup.toString())).exitCode());
+        assertTrue(cli.run(List.of("fsck")).out().endsWith(" 0 findings\n"));
+      }
+      try (Skerry alice =
+          Skerry.connect(cluster.config("alice", "a").withMetadataCacheBytes(8 << 20))) {
+        erase(cli, alice);
+      }
+      cluster.restoreMetadata(backup);
+      cluster.awaitStorageNodesUp(3);
+      try (Skerry alice = cluster.connect("alice")) {
+        readAll(alice);
+      }
+    }
+  }
+
+  private static String path(int i) {
+    return "/demo/f" + i;
+  }
+
+  /// Some are kept with the metadata, others on storage nodes.
+  private static byte[] content(int i) {
+    return Contents.of(i, i % 2 == 0 ? 1 + 50 * i : 100_000 + i);
+  }
+
+  private static void readAll(Skerry alice) throws IOException {
+    for (int i = 0; i < FILES; i++) {
+      assertArrayEquals(content(i), Contents.read(alice.files(), path(i)), path(i));
+    }
+  }
+
+  /// What fails here fails the test.
+  private static void work(LocalCluster cluster, AtomicBoolean stop, AtomicInteger written) {
+    try (Skerry alice = cluster.connect("alice")) {
+      while (!stop.get()) {
+        int i = written.get();
+        Contents.overwrite(alice.files(), "/demo/work" + i % 7, content(i));
+        assertArrayEquals(content(i), Contents.read(alice.files(), "/demo/work" + i % 7));
+        assertArrayEquals(content(i % FILES), Contents.read(alice.files(), path(i % FILES)));
+        written.incrementAndGet();
+      }
+    } catch (IOException e) {
+      throw new IllegalStateException("a client has noticed: " + e.getMessage(), e);
+    }
+  }
+
+  private static void rotateNamespace(LocalCluster cluster, CliRun cli, Skerry admin) {
+    CliRun.Result rotated = cli.run(List.of("key", "rotate", "/demo"));
+    assertTrue(rotated.out().startsWith("/demo: key version 2, in use"), rotated::toString);
+    String leader = cluster.awaitLeader(1);
+    cluster.kill(leader);
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(POLL)
+        .ignoreExceptions()
+        .until(() -> demo(admin).equals(new KeyStatus("demo", 2, 0, 100, false)));
+    cluster.restart(leader);
+  }
+
+  private static KeyStatus demo(Skerry admin) throws SkerryException {
+    return admin.cluster().keys().list().stream()
+        .filter(key -> key.namespace().equals("demo"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void rotateMaster(LocalCluster cluster, CliRun cli, Skerry admin, Path keyFile)
+      throws IOException {
+    List<String> rotate = List.of("key", "rotate", "--master");
+    assertTrue(cli.run(rotate).err().contains("the newest; add one: skerry key add"));
+    assertEquals(0, cli.run(List.of("key", "add", keyFile.toString())).exitCode());
+    KeyStoreText both = KeyStoreText.parse(Files.readString(keyFile));
+    String former = both.entries().get(0).name();
+    String fresh = both.entries().get(1).name();
+    await().atMost(PATIENCE).pollInterval(POLL).until(() -> changed(cli.run(rotate)));
+    String leader = cluster.awaitLeader(0);
+    cluster.kill(leader);
+    List<String> drop = List.of("key", "drop", keyFile.toString());
+    await().atMost(PATIENCE).until(() -> master(admin).filter(fresh::equals).isPresent());
+    String refused = cli.run(drop).err();
+    assertTrue(refused.contains("may need a former master key"), refused);
+    cluster.restart(leader);
+    await().atMost(PATIENCE).pollInterval(POLL).until(() -> cli.run(drop).exitCode() == 0);
+    String left = Files.readString(keyFile);
+    assertEquals(List.of(both.entries().get(1)), KeyStoreText.parse(left).entries(), former);
+  }
+
+  /// Until every server has read its file again, one of them is named.
+  private static boolean changed(CliRun.Result rotated) {
+    String why = rotated.err();
+    assertTrue(
+        rotated.exitCode() == 0
+            || why.contains("the newest; add one")
+            || why.contains(" is down, and must get the new key")
+            || why.contains(" lacks the new master key "),
+        why);
+    return rotated.exitCode() == 0;
+  }
+
+  private static Optional<String> master(Skerry admin) {
+    try {
+      return Optional.of(admin.cluster().keys().master()).map(MasterKeyStatus::name);
+    } catch (SkerryException e) {
+      return Optional.empty(); // nobody leads yet
+    }
+  }
+
+  private static void erase(CliRun cli, Skerry alice) throws IOException {
+    assertEquals(2, cli.run(List.of("key", "erase", "/demo")).exitCode());
+    readAll(alice);
+    long hits = alice.metadataCache().hits();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> {
+              alice.files().open(path(0)).close();
+              return alice.metadataCache().hits() > hits;
+            });
+    CliRun.Result erased = cli.run(List.of("key", "erase", "/demo", "--confirm", "demo"));
+    assertEquals(0, erased.exitCode(), erased::toString);
+    assertTrue(erased.out().contains("backup 1 of ") && erased.out().contains("m1, m2, m3"));
+    for (int i = 0; i < FILES; i++) {
+      String path = path(i);
+      SkerryException lost =
+          assertThrows(SkerryException.class, () -> Contents.read(alice.files(), path));
+      assertEquals(ErrorCode.KEY_DESTROYED, lost.errorCode(), lost::getMessage);
+    }
+    assertTrue(cli.run(List.of("fsck", "/demo")).out().contains(" bytes was erased"));
+    assertTrue(cli.run(List.of("explain", "/demo")).out().contains("/demo was erased"));
+    assertThrows(SkerryException.class, () -> Contents.write(alice.files(), "/demo/n", content(1)));
+    SkerryException noClone =
+        assertThrows(
+            SkerryException.class, () -> alice.files().cloneTree("/demo/d", "/demo/clone", false));
+    assertEquals(ErrorCode.KEY_DESTROYED, noClone.errorCode(), noClone::getMessage);
+    String again = cli.succeed("key", "erase", "/demo", "--confirm", "demo", "--json");
+    assertTrue(again.startsWith("{\"namespace\":\"demo\",\"backups\":[{\"id\":1,"), again);
+    assertEquals(0, cli.run(List.of("key", "rotate", "/demo")).exitCode());
+    Contents.write(alice.files(), "/demo/n", content(1));
+    assertArrayEquals(content(1), Contents.read(alice.files(), "/demo/n"));
+  }
+}

@@ -1,0 +1,69 @@
+package io.skerry.testkit.security;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NodeRevocation;
+import io.skerry.client.auth.JoinClient;
+import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.testkit.cluster.ClusterNode;
+import io.skerry.testkit.cluster.ExclusiveCluster;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.support.Contents;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// P5: the certificate of a server that is revoked opens nothing any more; a new one brings it back
+/// with all it has.
+@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+class P5RevokedNodeTest {
+  /// The bound for removed rights.
+  private static final Duration BOUND = Duration.ofSeconds(60);
+
+  private static final byte[] CONTENT = Contents.of(1, 3_000_000);
+
+  @Test
+  void aStorageNodeComesBackWithANewCertificateOnly(LocalCluster cluster) throws Exception {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice")) {
+      Contents.write(alice.files(), "/demo/f", CONTENT);
+      ClusterDescription.Node node = node(admin, "s1");
+      var _ = admin.cluster().createToken("storage", "unused", "a", "r1", BOUND);
+      assertEquals(NodeRevocation.TOKENS_ONLY, admin.cluster().revokeNode("unused"));
+      assertEquals(NodeRevocation.CERTIFICATES, admin.cluster().revokeNode("s1"));
+      await().atMost(BOUND).until(() -> node(admin, "s1").state().equals("down"));
+      assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
+      ClusterNode server = cluster.server("s1");
+      cluster.stop("s1");
+      ClusterNode.Ended ended = server.startRefused();
+      assertTrue(String.join(" ", ended.error()).contains("was revoked"), ended.toString());
+
+      String token = admin.cluster().createToken("storage", "s1", node.site(), node.rack(), BOUND);
+      JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), BOUND);
+      Path conf = server.directory().resolve("conf/tls");
+      Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());
+      Files.writeString(conf.resolve("key.pem"), joined.privateKey());
+      cluster.restart("s1");
+      cluster.awaitStorageNodesUp(ExclusiveCluster.STORAGE_NODES);
+      await().atMost(BOUND).until(() -> admin.cluster().health().problems().isEmpty());
+    }
+  }
+
+  private static ClusterDescription.Node node(Skerry admin, String name) throws Exception {
+    return admin.cluster().describe().nodes().stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,53 @@
+package io.skerry.testkit.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// P5: removing a tree in one step takes the rights that removing it name by name would.
+@ExtendWith(SharedCluster.class)
+class P5TreeRemovalTest {
+  /// Doubled so often, it has more directories than one command looks at.
+  private static final int DOUBLINGS = 11;
+
+  @Test
+  void aLargeTreeStaysUntilWhatIsPrivateInItHasGone(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin");
+        Skerry alice = cluster.connect("alice");
+        Skerry bob = cluster.connect("bob")) {
+      admin.cluster().createNamespace(NamespaceSpec.of("trees").withOwner("bob").withMode(0777));
+      FileSystem files = bob.files();
+      files.makeDirectory("/trees/t", 0777);
+      for (int i = 0; i < DOUBLINGS; i++) {
+        files.cloneTree("/trees/t", "/trees/copy", /* keepTimes= */ false);
+        files.rename("/trees/copy", "/trees/t/" + i, /* replace= */ false);
+      }
+      files.setMode("/trees/t/0", 0777);
+      alice.files().makeDirectory("/trees/t/0/private", 0700);
+      alice.files().makeDirectory("/trees/t/0/private/d", 0700);
+
+      SkerryException refused =
+          assertThrows(SkerryException.class, () -> files.deleteTree("/trees/t"));
+
+      assertEquals(
+          "/trees/t: Permission denied: its directory 0/private may not be emptied; nothing was"
+              + " removed",
+          refused.getMessage());
+      alice.files().removeDirectory("/trees/t/0/private/d");
+      files.deleteTree("/trees/t");
+      assertEquals(
+          ErrorCode.NOT_FOUND,
+          assertThrows(SkerryException.class, () -> files.stat("/trees/t")).errorCode());
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.skerry.testkit.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.server.Certification;
+import io.skerry.proto.types.Role;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P7: with a server's data and the master key there is a way back in without any certificate.
+class P7CertificatesEndedTest {
+  @TempDir Path directory;
+
+  @Test
+  void administratorAndServerGetNewOnes() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(new ClusterSpec(1, 0, 1, "192m"), directory.resolve("cluster"))) {
+      assertRefused(cluster, "admin", "admin", "in use by a running server");
+      cluster.stop("m1");
+      assertRefused(cluster, "admin", "nobody", "no user");
+      assertRefused(cluster, "metadata", "m2", "no metadata server");
+
+      replace(cluster.identity("admin"), certify(cluster, "admin", "admin"));
+      replace(
+          cluster.server("m1").directory().resolve("conf/tls"), certify(cluster, "metadata", "m1"));
+      cluster.restart("m1");
+
+      CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
+      assertFalse(cli.succeed("token", "create", "user", "alice").isEmpty());
+    }
+  }
+
+  @Test
+  void commandsWarnForTheLastTwoWeeks() throws Exception {
+    assertEquals(List.of(), warnings(15));
+    List<String> warnings = warnings(13);
+    assertEquals(1, warnings.size());
+    assertTrue(warnings.getFirst().contains("your certificate ends at"), warnings::toString);
+  }
+
+  /// Of a command that finds no server, by somebody whose 90 days are nearly over.
+  private List<String> warnings(int daysLeft) throws Exception {
+    Instant issued = Instant.now().minus(Duration.ofDays(90 - daysLeft));
+    CertificateAuthority authority = CertificateAuthority.create("test", issued);
+    KeyPair pair = CertificateAuthority.newKeyPair();
+    X509Certificate certificate =
+        authority.issue(
+            new PeerIdentity("test", Role.USER, "alice"), pair.getPublic(), List.of(), issued);
+    Path folder = Files.createDirectories(directory.resolve(".config/skerry"));
+    Files.writeString(folder.resolve("c"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
+    Files.writeString(
+        folder.resolve("a"), Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+    Files.writeString(
+        folder.resolve("k"), Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    Files.setPosixFilePermissions(
+        folder.resolve("k"), PosixFilePermissions.fromString("rw-------"));
+    Files.writeString(
+        folder.resolve("config.yaml"),
+        """
+        default: test
+        clusters:
+          test: {servers: ["127.0.0.1:1"], identity: alice}
+        identities:
+          alice: {certificate: c, key: k, ca: a}
+        """);
+    return new CliRun(directory)
+        .run(List.of("--timeout", "1", "ls", "/demo")).errorLines().stream()
+            .filter(line -> line.startsWith("skerry: warning"))
+            .toList();
+  }
+
+  private Path certify(LocalCluster cluster, String role, String name) throws IOException {
+    Path folder = directory.resolve(name);
+    new Certification(role, name, folder)
+        .write(
+            directory.resolve("cluster/keys/master.key"),
+            cluster.server("m1").directory().resolve("data"));
+    return folder;
+  }
+
+  private void assertRefused(LocalCluster cluster, String role, String name, String why) {
+    String said = assertThrows(IOException.class, () -> certify(cluster, role, name)).toString();
+    assertTrue(said.contains(why), said);
+  }
+
+  private static void replace(Path old, Path fresh) throws IOException {
+    for (String file : List.of("certificate.pem", "key.pem", "authority.pem")) {
+      Files.move(fresh.resolve(file), old.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+}

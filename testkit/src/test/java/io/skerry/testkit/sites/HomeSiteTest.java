@@ -1,0 +1,66 @@
+package io.skerry.testkit.sites;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A namespace's metadata is led where it is at home, as long as a server there can.
+class HomeSiteTest {
+  private static final int GROUP = 1;
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void theLeaderStandsAtHomeAndComesBackThere() {
+    ClusterSpec spec = ClusterSpec.standard().withStorage(0).withSites(3);
+    try (LocalCluster cluster = LocalCluster.start(spec, directory);
+        Skerry admin = cluster.connect("admin")) {
+      String leader = cluster.awaitLeader(GROUP);
+      String home =
+          List.of("m1", "m2", "m3").stream().filter(m -> !m.equals(leader)).findFirst().get();
+      String site = String.valueOf((char) ('a' + home.charAt(1) - '1'));
+
+      SkerryException refused =
+          assertThrows(
+              SkerryException.class,
+              () ->
+                  admin
+                      .cluster()
+                      .updateNamespace(
+                          "demo", NamespaceUpdate.builder().leaderSite("nowhere").build()));
+      assertEquals(ErrorCode.INVALID_ARGUMENT, refused.errorCode());
+      assertTrue(String.valueOf(refused.getMessage()).contains("a, b, c"), refused::getMessage);
+      assertEquals(
+          site,
+          admin
+              .cluster()
+              .updateNamespace("demo", NamespaceUpdate.builder().leaderSite(site).build())
+              .homeSite());
+      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals(home));
+
+      cluster.kill(home);
+      await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(GROUP).equals(home));
+      admin.files().makeDirectory("/demo/while-it-was-away", 0755);
+      cluster.restart(home);
+      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals(home));
+    } catch (SkerryException e) {
+      throw new AssertionError(e);
+    }
+  }
+}

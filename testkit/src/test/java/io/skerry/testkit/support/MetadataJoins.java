@@ -1,0 +1,58 @@
+package io.skerry.testkit.support;
+
+import static org.awaitility.Awaitility.await;
+
+import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Metadata servers that come to a cluster, as an operator brings them.
+public final class MetadataJoins {
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  private MetadataJoins() {}
+
+  public static void start(
+      LocalCluster cluster, CliRun cli, String name, String site, String... more) {
+    String token = cli.succeed("token", "create", "metadata", name, "--site", site);
+    List<String> arguments = new ArrayList<>(List.of("join", token));
+    arguments.addAll(cluster.newMetadataServer(name));
+    arguments.addAll(List.of(more));
+    cli.succeed(arguments.toArray(String[]::new));
+    cluster.restart(name);
+  }
+
+  /// Starts servers that are dead, and waits until every metadata server is heard from anew.
+  public static void bringBack(LocalCluster cluster, List<String> names) {
+    names.stream().filter(name -> !cluster.server(name).alive()).forEach(cluster::restart);
+    long since = System.nanoTime();
+    try (Skerry admin = cluster.connect("admin")) {
+      await()
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(
+              () -> {
+                Duration waited = Duration.ofNanos(System.nanoTime() - since);
+                return admin.cluster().describe().nodes().stream()
+                    .filter(node -> node.role().equals("metadata"))
+                    .allMatch(
+                        node ->
+                            node.state().equals("up") && node.lastSeenAgo().compareTo(waited) < 0);
+              });
+    }
+  }
+
+  /// A server without a vote joins.
+  public static void learn(LocalCluster cluster, CliRun cli, String name, String site) {
+    start(cluster, cli, name, site, "--learner");
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                cli.succeed("node", "list")
+                    .lines()
+                    .anyMatch(line -> line.startsWith(name + ' ') && line.contains(" learner")));
+  }
+}
