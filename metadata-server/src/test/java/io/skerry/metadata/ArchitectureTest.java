@@ -36,7 +36,8 @@ class ArchitectureTest {
     "io.skerry.metadata.model",
     "io.skerry.metadata.state",
     "io.skerry.metadata.command..",
-    "io.skerry.metadata.query", "io.skerry.metadata.rules..",
+    "io.skerry.metadata.query",
+    "io.skerry.metadata.rules..",
     "io.skerry.metadata.fsck",
     "io.skerry.metadata.placement"
   };
@@ -131,7 +132,8 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAnyPackage(
                 "io.skerry.metadata.command..",
-                "io.skerry.metadata.query", "io.skerry.metadata.rules..",
+                "io.skerry.metadata.query",
+                "io.skerry.metadata.rules..",
                 "io.skerry.metadata.placement"));
   }
 

@@ -43,7 +43,7 @@ import io.skerry.cli.setup.CertifyCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.ServerCommand;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
@@ -144,11 +144,11 @@ final class CommandTable {
 
   private record Group(String title, List<Entry> entries) {}
 
-  private record Entry(String name, Function<Shell, Object> constructor) {}
+  private record Entry(String name, Function<CommandContext, Object> constructor) {}
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  CommandTable(Shell shell) {
+  CommandTable(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -174,7 +174,7 @@ final class CommandTable {
 
   private <T> T instantiate(Class<T> type) throws Exception {
     return type.isAnnotationPresent(Command.class)
-        ? type.getConstructor(Shell.class).newInstance(shell)
+        ? type.getConstructor(CommandContext.class).newInstance(shell)
         : CommandLine.defaultFactory().create(type);
   }
 
@@ -189,11 +189,11 @@ final class CommandTable {
     return text.toString();
   }
 
-  private static QuickstartCommand quickstart(Shell shell) {
-    return new QuickstartCommand(shell, (inner, words) -> new CommandLineRun(inner).run(words));
+  private static QuickstartCommand quickstart(CommandContext shell) {
+    return new QuickstartCommand(shell, (inner, words) -> new CommandLineRunner(inner).run(words));
   }
 
-  private static WarmCommand warm(Shell shell) {
-    return new WarmCommand(shell, words -> new CommandLineRun(shell.another()).run(words));
+  private static WarmCommand warm(CommandContext shell) {
+    return new WarmCommand(shell, words -> new CommandLineRunner(shell.another()).run(words));
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.cli;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -17,9 +17,9 @@ import picocli.CommandLine.Command;
       "  skerry completion > /etc/bash_completion.d/skerry"
     })
 final class CompletionCommand implements Callable<Integer> {
-  private final Shell shell;
+  private final CommandContext shell;
 
-  CompletionCommand(Shell shell) {
+  CompletionCommand(CommandContext shell) {
     this.shell = shell;
   }
 

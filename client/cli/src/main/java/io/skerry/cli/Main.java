@@ -1,14 +1,14 @@
 package io.skerry.cli;
 
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 
 /// The entry of the `skerry` command.
 public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    Shell shell = Shell.ofProcess();
-    int exitCode = new CommandLineRun(shell).run(arguments);
+    CommandContext shell = CommandContext.ofProcess();
+    int exitCode = new CommandLineRunner(shell).run(arguments);
     shell.terminal().flush();
     if (Boolean.getBoolean("skerry.training")) {
       // What was learnt is written by an ordinary end only.

@@ -1,7 +1,7 @@
 package io.skerry.cli;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Globals;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,18 +20,18 @@ import picocli.CommandLine.Option;
       "  skerry COMMAND --help          everything about one command"
     })
 final class SkerryCommand implements Callable<Integer> {
-  @Mixin private final Globals globals;
+  @Mixin private final GlobalOptions globals;
 
   @Option(names = "--version", versionHelp = true, description = "Show the version.")
   private boolean version;
 
-  SkerryCommand(Globals globals) {
+  SkerryCommand(GlobalOptions globals) {
     this.globals = globals;
   }
 
   @Override
   public Integer call() {
-    throw Failure.usage(
+    throw CommandException.usage(
         version || globals.help() ? "nothing to do" : "which command? (skerry --help lists them)");
   }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,8 +39,8 @@ final class CommandReferenceTest {
 
   private final CommandTable table =
       new CommandTable(
-          new Shell(
-              new Globals(),
+          new CommandContext(
+              new GlobalOptions(),
               new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false),
               Map.of(),
               Path.of("/"),

@@ -23,7 +23,7 @@ public record CreateOptions(
     boolean mustExist,
     int umask,
     Optional<FileStatus> seen,
-    Links links,
+    LinkPolicy links,
     boolean needsName) {
   private static final int MODE = 0644;
 
@@ -54,7 +54,7 @@ public record CreateOptions(
         false,
         0,
         Optional.empty(),
-        Links.FOLLOW,
+        LinkPolicy.FOLLOW,
         false);
   }
 
@@ -106,7 +106,7 @@ public record CreateOptions(
   /// A symbolic link that has the name is refused with SYMBOLIC_LINK_LOOP, as by `O_NOFOLLOW`.
   public CreateOptions withoutFollowing() {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, mustExist, umask, seen, Links.KEEP, needsName);
+        mode, existing, mtime, allReceipts, mustExist, umask, seen, LinkPolicy.KEEP, needsName);
   }
 
   /// A commit fails with STALE if the file, or a directory above it, has been removed. Otherwise a

@@ -44,9 +44,9 @@ public interface FileAttributes {
 
   void remove(String path, String name) throws SkerryException;
 
-  AccessLists acl(String path) throws SkerryException;
+  FileAcls acl(String path) throws SkerryException;
 
-  /// Permission bits for a copy that gets no access list: {@link AccessLists#modeAlone}. Asks the
+  /// Permission bits for a copy that gets no access list: {@link FileAcls#modeAlone}. Asks the
   /// service only if the file has a list.
   default int modeAlone(FileStatus file) throws SkerryException {
     return file.hasAcl() ? acl(file.path()).modeAlone() : file.mode();

@@ -53,7 +53,7 @@ public interface FileEditor extends Closeable {
 
   /// The same; the file gets these attributes in the same step, if something was written and the
   /// caller owns it: {@link #status} tells.
-  void sync(GivenAttributes given) throws SkerryException;
+  void sync(CommitAttributes given) throws SkerryException;
 
   /// A path that leads to the file for as long as it is open here, whatever becomes of its names.
   String byNumber();

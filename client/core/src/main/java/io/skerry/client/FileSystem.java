@@ -20,10 +20,10 @@ public interface FileSystem {
 
   /// The attributes of a file, directory or link; a link is not followed.
   default FileStatus stat(String path) throws SkerryException {
-    return stat(path, Links.KEEP);
+    return stat(path, LinkPolicy.KEEP);
   }
 
-  FileStatus stat(String path, Links links) throws SkerryException;
+  FileStatus stat(String path, LinkPolicy links) throws SkerryException;
 
   /// The same if the caller may do something with it; a link is not followed.
   ///
@@ -161,21 +161,22 @@ public interface FileSystem {
   FileStatus setMode(String path, int mode) throws SkerryException;
 
   /// Changes owner, group or both; names or numbers.
-  FileStatus setOwner(String path, Optional<String> owner, Optional<String> group, Links links)
+  FileStatus setOwner(String path, Optional<String> owner, Optional<String> group, LinkPolicy links)
       throws SkerryException;
 
   default FileStatus setOwner(String path, Optional<String> owner, Optional<String> group)
       throws SkerryException {
-    return setOwner(path, owner, group, Links.KEEP);
+    return setOwner(path, owner, group, LinkPolicy.KEEP);
   }
 
   /// Sets access time, modification time or both. Reading never changes an access time.
-  FileStatus setTimes(String path, Optional<Instant> atime, Optional<Instant> mtime, Links links)
+  FileStatus setTimes(
+      String path, Optional<Instant> atime, Optional<Instant> mtime, LinkPolicy links)
       throws SkerryException;
 
   default FileStatus setTimes(String path, Optional<Instant> atime, Optional<Instant> mtime)
       throws SkerryException {
-    return setTimes(path, atime, mtime, Links.KEEP);
+    return setTimes(path, atime, mtime, LinkPolicy.KEEP);
   }
 
   /// Sets both times to the cluster's present time.
@@ -216,7 +217,7 @@ public interface FileSystem {
 
   /// What a file or a directory with all below it holds, summed up by the service. No link in the
   /// tree is followed. While others change it, the sum is of several moments.
-  TreeUsage usage(String path, Links links) throws SkerryException;
+  TreeUsage usage(String path, LinkPolicy links) throws SkerryException;
 
   /// Room in a namespace, given by name, or below a path in it, where directories have quotas.
   SpaceStatus space(String namespace) throws SkerryException;

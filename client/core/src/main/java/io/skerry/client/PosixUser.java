@@ -1,6 +1,6 @@
 package io.skerry.client;
 
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import java.util.List;
 
 /// Somebody on this machine for whom calls are made, by the numbers of his process.
@@ -8,6 +8,6 @@ import java.util.List;
 /// @param groups supplementary; those beyond 512 are left out
 public record PosixUser(int uid, int gid, List<Integer> groups) {
   public PosixUser {
-    groups = List.copyOf(groups.subList(0, Math.min(groups.size(), Behalf.GROUPS_MAX)));
+    groups = List.copyOf(groups.subList(0, Math.min(groups.size(), Impersonation.MAX_GROUPS)));
   }
 }

@@ -3,7 +3,7 @@ package io.skerry.client;
 /// Room of the storage nodes that serve a namespace, before replication, and what the namespace has
 /// and may have.
 ///
-/// @param copies of every chunk, as the namespace's policy asks
+/// @param replicas of every chunk, as the namespace's policy asks
 /// @param inodes files, directories and links in the namespace
 /// @param contentBytes content of all its files, each byte counted once, holes not
 /// @param quotaBytes content that it may have; 0: no limit
@@ -11,7 +11,7 @@ package io.skerry.client;
 public record SpaceStatus(
     long capacityBytes,
     long freeBytes,
-    int copies,
+    int replicas,
     long inodes,
     long contentBytes,
     long quotaBytes,
@@ -21,13 +21,13 @@ public record SpaceStatus(
 
   /// Content that fits altogether: what the nodes can hold, or less if a quota says so.
   public long contentCapacityBytes() {
-    long whole = capacityBytes / Math.max(1, copies);
+    long whole = capacityBytes / Math.max(1, replicas);
     return quotaBytes == 0 ? whole : Math.min(whole, quotaBytes);
   }
 
   /// Content that still fits.
   public long contentFreeBytes() {
-    long room = freeBytes / Math.max(1, copies);
+    long room = freeBytes / Math.max(1, replicas);
     return quotaBytes == 0 ? room : Math.max(0, Math.min(room, quotaBytes - contentBytes));
   }
 }

@@ -3,14 +3,14 @@ package io.skerry.fuse;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.fuse.content.WriteBack;
 import io.skerry.fuse.linux.FuseDevice;
 import io.skerry.fuse.linux.MountFlag;
 import io.skerry.fuse.linux.MountPoint;
-import io.skerry.fuse.ops.Callers;
-import io.skerry.fuse.ops.KernelKeeper;
-import io.skerry.fuse.ops.MountedFiles;
+import io.skerry.fuse.ops.CallerFileSystems;
+import io.skerry.fuse.ops.KernelCacheInvalidator;
+import io.skerry.fuse.ops.RequestDispatcher;
 import io.skerry.fuse.protocol.FuseServer;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -30,7 +30,7 @@ public final class Mount implements AutoCloseable {
 
   private final Skerry skerry;
   private final MountPoint point;
-  private final MountedFiles files;
+  private final RequestDispatcher files;
   private final WriteBack writeBack;
   private final FuseServer server;
   private final Consumer<String> log;
@@ -39,7 +39,7 @@ public final class Mount implements AutoCloseable {
   private Mount(
       Skerry skerry,
       MountPoint point,
-      MountedFiles files,
+      RequestDispatcher files,
       FuseServer server,
       Consumer<String> log) {
     this.skerry = skerry;
@@ -52,9 +52,9 @@ public final class Mount implements AutoCloseable {
 
   /// Mounts; works when this returns. What a dead process has left mounted there is taken away.
   ///
-  /// @param folder absolute, not inside of another path to the same folder
+  /// @param dir absolute, not inside of another path to the same folder
   /// @param log takes lines about what is unusual
-  public static Mount start(Skerry skerry, MountOptions options, Path folder, Consumer<String> log)
+  public static Mount start(Skerry skerry, MountOptions options, Path dir, Consumer<String> log)
       throws IOException {
     FileStatus root = skerry.files().stat(options.path());
     if (!root.isDirectory()) {
@@ -66,23 +66,24 @@ public final class Mount implements AutoCloseable {
           root.path(),
           root.path() + ": the list of namespaces cannot be mounted; mount one of them");
     }
-    MountPoint point = new MountPoint(folder);
+    MountPoint point = new MountPoint(dir);
     if (point.abandoned()) {
-      log.accept(folder + ": taking away what a process that is gone has left mounted");
+      log.accept(dir + ": taking away what a process that is gone has left mounted");
       point.unmount(/* lazily= */ true);
     }
     if (point.mounted()) {
-      throw new IOException(folder + ": is mounted already");
+      throw new IOException(dir + ": is mounted already");
     }
-    Callers callers =
+    CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
-            ? Callers.each(skerry, MountPoint.userId())
-            : Callers.allAsOne(skerry.files());
-    MountedFiles files = new MountedFiles(skerry, callers, root, options.lookahead(), log);
+            ? CallerFileSystems.each(skerry, MountPoint.userId())
+            : CallerFileSystems.allAsOne(skerry.files());
+    RequestDispatcher files =
+        new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
     FuseDevice device = point.mount(options.source(), options.flags());
     FuseServer server = new FuseServer(device, options.staleness(), files, log);
-    KeptFiles.of(skerry.files())
-        .keeper(new KernelKeeper(files.nodes(), files.lent(), server.memory()));
+    CachedFiles.of(skerry.files())
+        .keeper(new KernelCacheInvalidator(files.nodes(), files.lent(), server.memory()));
     try {
       server.start(options.threads());
     } catch (IOException e) {
@@ -99,7 +100,7 @@ public final class Mount implements AutoCloseable {
 
   /// Waits until somebody has unmounted it.
   public void awaitEnd() throws InterruptedException {
-    AccessReminder reminder = new AccessReminder();
+    CredentialExpiryWarner reminder = new CredentialExpiryWarner();
     while (!server.awaitEnd(POLL)) {
       reminder.line(Instant.now(), skerry.accessEnds()).ifPresent(log);
     }
@@ -119,7 +120,7 @@ public final class Mount implements AutoCloseable {
         point.unmount(/* lazily= */ true);
       }
       if (!server.awaitEnd(GRACE)) {
-        log.accept(point.folder() + ": files are still open; their programs are cut off");
+        log.accept(point.dir() + ": files are still open; their programs are cut off");
       }
     } catch (IOException e) {
       log.accept("cannot be unmounted: " + e.getMessage());

@@ -40,17 +40,17 @@ public record MountOptions(
   /// As long as Linux lets pages be dirty.
   private static final Duration COMMIT = Duration.ofSeconds(30);
 
-  private static final int THREADS_MAX = 256;
-  private static final Duration STALENESS_MAX = Duration.ofHours(1);
+  private static final int MAX_THREADS = 256;
+  private static final Duration MAX_STALENESS = Duration.ofHours(1);
 
   public MountOptions {
     flags = Set.copyOf(flags);
-    if (threads < 1 || threads > THREADS_MAX) {
-      throw new IllegalArgumentException("threads: " + threads + " is not in 1.." + THREADS_MAX);
+    if (threads < 1 || threads > MAX_THREADS) {
+      throw new IllegalArgumentException("threads: " + threads + " is not in 1.." + MAX_THREADS);
     }
-    if (staleness.isNegative() || staleness.compareTo(STALENESS_MAX) > 0) {
+    if (staleness.isNegative() || staleness.compareTo(MAX_STALENESS) > 0) {
       throw new IllegalArgumentException(
-          "staleness: " + staleness.toSeconds() + " s is not in 0.." + STALENESS_MAX.toSeconds());
+          "staleness: " + staleness.toSeconds() + " s is not in 0.." + MAX_STALENESS.toSeconds());
     }
     if (flags.contains(MountFlag.ALLOW_OTHER) && !staleness.isZero()) {
       throw new IllegalArgumentException(

@@ -1,8 +1,8 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,14 +26,14 @@ final class AclChanges {
 
   void remove(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     // A list of which nothing is removed stays as it is, with its mask.
-    AccessLists lists = attributes.acl(path);
+    FileAcls lists = attributes.acl(path);
     change(path, spec.stream().filter(entry -> has(lists, entry)).toList(), AclChanges::without);
   }
 
-  private static boolean has(AccessLists lists, org.apache.hadoop.fs.permission.AclEntry entry) {
+  private static boolean has(FileAcls lists, org.apache.hadoop.fs.permission.AclEntry entry) {
     List<AclEntry> there =
         entry.getScope() == AclEntryScope.ACCESS ? lists.access() : lists.defaults();
-    return without(there, AclTranslation.entries(List.of(entry), entry.getScope())).size()
+    return without(there, AclMapper.entries(List.of(entry), entry.getScope())).size()
         < there.size();
   }
 
@@ -45,9 +45,9 @@ final class AclChanges {
   private void change(
       String path, List<org.apache.hadoop.fs.permission.AclEntry> spec, Change change)
       throws IOException {
-    AccessLists lists = attributes.acl(path);
-    List<AclEntry> access = AclTranslation.entries(spec, AclEntryScope.ACCESS);
-    List<AclEntry> defaults = AclTranslation.entries(spec, AclEntryScope.DEFAULT);
+    FileAcls lists = attributes.acl(path);
+    List<AclEntry> access = AclMapper.entries(spec, AclEntryScope.ACCESS);
+    List<AclEntry> defaults = AclMapper.entries(spec, AclEntryScope.DEFAULT);
     List<AclEntry> now = lists.access();
     if (!access.isEmpty()) {
       now = masked(change.apply(now, access), access);
@@ -61,8 +61,8 @@ final class AclChanges {
 
   /// Replaces both lists; a default one that is not given stays.
   void set(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
-    List<AclEntry> access = AclTranslation.entries(spec, AclEntryScope.ACCESS);
-    List<AclEntry> defaults = AclTranslation.entries(spec, AclEntryScope.DEFAULT);
+    List<AclEntry> access = AclMapper.entries(spec, AclEntryScope.ACCESS);
+    List<AclEntry> defaults = AclMapper.entries(spec, AclEntryScope.DEFAULT);
     List<AclEntry> now = attributes.acl(path).access();
     if (!access.isEmpty()) {
       now = masked(merged(classes(now), access), access);
@@ -79,7 +79,7 @@ final class AclChanges {
 
   /// Leaves the rights of owner, owning group and others, and nothing else.
   void removeAll(String path) throws IOException {
-    AccessLists lists = attributes.acl(path);
+    FileAcls lists = attributes.acl(path);
     if (!lists.defaults().isEmpty()) {
       attributes.setDefaultAcl(path, List.of());
     }

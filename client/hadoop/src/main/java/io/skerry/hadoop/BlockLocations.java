@@ -24,8 +24,8 @@ final class BlockLocations {
   /// The places of a stretch of a file. Who may not read the file is told none, as is who asks for
   /// one that has gone meanwhile.
   BlockLocation[] of(String path, long start, long length) throws IOException {
-    try (FileReader reader = Failures.finding(() -> files.open(path))) {
-      return of(Failures.finding(() -> reader.locations(start, length)));
+    try (FileReader reader = HadoopExceptions.finding(() -> files.open(path))) {
+      return of(HadoopExceptions.finding(() -> reader.locations(start, length)));
     } catch (AccessControlException | FileNotFoundException e) {
       return new BlockLocation[0];
     }

@@ -31,7 +31,7 @@ final class CompositeChecksum {
   }
 
   /// @param length of the beginning that counts
-  static FileChecksum of(Content content, String path, long length) throws IOException {
+  static FileChecksum of(StreamFactory content, String path, long length) throws IOException {
     CRC32C crc = new CRC32C();
     long left = length;
     try (FSDataInputStream in = content.open(path, ReadPolicy.SEQUENTIAL)) {

@@ -103,7 +103,7 @@ final class Connection implements AutoCloseable {
 
   /// Copies of each chunk of a namespace, as its policy asks; 1 for one that is not known. Policies
   /// are asked for again after a minute, while the last answer counts.
-  int copies(String namespace) throws SkerryException {
+  int replicas(String namespace) throws SkerryException {
     if (!namespace.isEmpty() && !namespaces.containsKey(namespace)) {
       askForPolicies();
     } else if (System.nanoTime() - askedNanos > POLICY_NANOS) {
@@ -111,7 +111,7 @@ final class Connection implements AutoCloseable {
       workers.execute(this::askAgain);
     }
     NamespaceStatus found = namespaces.get(namespace);
-    return found == null ? 1 : found.copies();
+    return found == null ? 1 : found.replicas();
   }
 
   private void askForPolicies() throws SkerryException {

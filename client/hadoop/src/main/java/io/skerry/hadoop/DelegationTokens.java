@@ -25,12 +25,13 @@ final class DelegationTokens {
   /// @param uri of the file system, by which tasks find the token again
   static Token<SkerryTokenIdentifier> issue(
       Connection connection, URI uri, String renewer, Duration life) throws IOException {
-    UserGroupInformation asker = UserGroupInformation.getCurrentUser();
-    if (asker.getRealUser() != null && !asker.getShortUserName().equals(connection.user())) {
+    UserGroupInformation principal = UserGroupInformation.getCurrentUser();
+    if (principal.getRealUser() != null
+        && !principal.getShortUserName().equals(connection.user())) {
       // A service submits somebody's job, whose code would get all the rights of the service.
       throw new AccessControlException(
           "%s: proxy user %s gets no token of %s; give the job a token of its own user"
-              .formatted(uri, asker.getShortUserName(), connection.user()));
+              .formatted(uri, principal.getShortUserName(), connection.user()));
     }
     Optional<TokenLogin> own = connection.login();
     if (own.isPresent()) {
@@ -40,7 +41,7 @@ final class DelegationTokens {
       return token(identifier, login.text(), uri);
     }
     NewAccessToken made =
-        Failures.finding(
+        HadoopExceptions.finding(
             () ->
                 connection
                     .skerry()

@@ -27,19 +27,19 @@ final class ExtendedAttributes {
     Existing existing =
         create && replace ? Existing.ANY : create ? Existing.MUST_NOT_EXIST : Existing.MUST_EXIST;
     byte[] bytes = value == null ? new byte[0] : value; // as by `setfattr` without a value
-    Failures.doing(() -> attributes.set(path, name, bytes, existing));
+    HadoopExceptions.doing(() -> attributes.set(path, name, bytes, existing));
   }
 
   byte[] get(String path, String name) throws IOException {
-    return Failures.finding(() -> attributes.get(path, name));
+    return HadoopExceptions.finding(() -> attributes.get(path, name));
   }
 
   List<String> list(String path) throws IOException {
-    return Failures.finding(() -> attributes.list(path));
+    return HadoopExceptions.finding(() -> attributes.list(path));
   }
 
   Map<String, byte[]> all(String path) throws IOException {
-    return Failures.finding(() -> attributes.all(path));
+    return HadoopExceptions.finding(() -> attributes.all(path));
   }
 
   Map<String, byte[]> get(String path, List<String> names) throws IOException {
@@ -51,6 +51,6 @@ final class ExtendedAttributes {
   }
 
   void remove(String path, String name) throws IOException {
-    Failures.doing(() -> attributes.remove(path, name));
+    HadoopExceptions.doing(() -> attributes.remove(path, name));
   }
 }

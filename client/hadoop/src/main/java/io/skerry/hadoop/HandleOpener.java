@@ -11,9 +11,9 @@ import org.apache.hadoop.fs.Path;
 /// Opens the files that path handles mean: by the path, and where that leads elsewhere by now and
 /// the file may have been moved, by its number.
 final class HandleOpener {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
 
-  HandleOpener(Cluster cluster) {
+  HandleOpener(ClusterContext cluster) {
     this.cluster = cluster;
   }
 
@@ -27,7 +27,7 @@ final class HandleOpener {
     Optional<FSDataInputStream> found = tryOpen(path, meant);
     if (found.isEmpty() && meant.number().isPresent()) {
       long number = meant.number().getAsLong();
-      found = tryOpen(Failures.finding(() -> InodePath.of(path, number)), meant);
+      found = tryOpen(HadoopExceptions.finding(() -> InodePath.of(path, number)), meant);
     }
     return found.orElseThrow(
         () -> new InvalidPathHandleException(meant + " is gone, or another version by now"));

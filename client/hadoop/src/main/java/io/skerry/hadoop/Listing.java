@@ -29,7 +29,7 @@ final class Listing<E, T> implements RemoteIterator<T> {
     try {
       return entries.hasNext();
     } catch (UncheckedIOException e) {
-      throw Failures.unwrapped(e);
+      throw HadoopExceptions.unwrapped(e);
     }
   }
 

@@ -18,13 +18,13 @@ import org.apache.hadoop.fs.RemoteIterator;
 /// The entries of a directory, or the files of a tree, with the places of their contents: what jobs
 /// are planned from.
 final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
-  private final Cluster cluster;
+  private final ClusterContext cluster;
   private final boolean tree;
   private final Deque<RemoteIterator<TreeEntry>> open = new ArrayDeque<>();
   private Optional<LocatedFileStatus> next = Optional.empty();
 
   /// @param path of a directory, or of a file, which is then the only entry
-  LocatedListing(Cluster cluster, String path, boolean tree) throws IOException {
+  LocatedListing(ClusterContext cluster, String path, boolean tree) throws IOException {
     this.cluster = cluster;
     this.tree = tree;
     begin(path);
@@ -39,7 +39,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
               .walk(path, tree ? Integer.MAX_VALUE : 1, /* located= */ true));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
-        throw Failures.of(e);
+        throw HadoopExceptions.of(e);
       }
       show(cluster.names().status(path), Optional.empty());
     }
@@ -69,7 +69,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
     }
     try {
       if (status.isDirectory()) {
-        push(Failures.finding(entry::entries));
+        push(HadoopExceptions.finding(entry::entries));
       } else {
         begin(status.path());
       }

@@ -12,7 +12,7 @@ final class ReadCursor {
   private static final int WINDOW_BYTES = 64 * 1024;
 
   /// Reading over so many bytes is cheaper than to begin anew.
-  private static final int SKIPPED_MAX = 256 * 1024;
+  private static final int MAX_SKIPPED = 256 * 1024;
 
   private final FileReader reader;
   private final ReadPolicy policy;
@@ -59,7 +59,7 @@ final class ReadCursor {
   }
 
   private boolean aheadReaches(long position) {
-    return ahead.isPresent() && position >= aheadAt && position - aheadAt <= SKIPPED_MAX;
+    return ahead.isPresent() && position >= aheadAt && position - aheadAt <= MAX_SKIPPED;
   }
 
   /// Whether it pays to fetch ahead from here.

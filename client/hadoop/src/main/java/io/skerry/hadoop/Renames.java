@@ -2,7 +2,7 @@ package io.skerry.hadoop;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -40,21 +40,21 @@ final class Renames {
       files.rename(source, target, /* replace= */ false);
       return true;
     } catch (SkerryException e) {
-      if (Failures.missing(e) || e.errorCode() == ErrorCode.ALREADY_EXISTS) {
+      if (HadoopExceptions.missing(e) || e.errorCode() == ErrorCode.ALREADY_EXISTS) {
         return false;
       }
-      throw Failures.of(e);
+      throw HadoopExceptions.of(e);
     }
   }
 
   private Optional<FileStatus> found(String path) throws IOException {
     try {
-      return Optional.of(files.stat(path, Links.FOLLOW));
+      return Optional.of(files.stat(path, LinkPolicy.FOLLOW));
     } catch (SkerryException e) {
-      if (Failures.missing(e)) {
+      if (HadoopExceptions.missing(e)) {
         return Optional.empty();
       }
-      throw Failures.of(e);
+      throw HadoopExceptions.of(e);
     }
   }
 
@@ -63,13 +63,13 @@ final class Renames {
   /// @param overwrite whether a file, or an empty directory where the source is one, gives way
   void renameOrFail(String source, String target, boolean overwrite) throws IOException {
     if (source.equals(target)) {
-      FileStatus status = Failures.finding(() -> files.stat(source));
+      FileStatus status = HadoopExceptions.finding(() -> files.stat(source));
       throw new FileAlreadyExistsException(status.path() + ": source and target are the same");
     }
     try {
       files.rename(source, target, overwrite);
     } catch (SkerryException e) {
-      throw Failures.ofMaking(e);
+      throw HadoopExceptions.ofMaking(e);
     }
   }
 }

@@ -3,8 +3,8 @@ package io.skerry.hadoop;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ContentCache;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.Profiles;
-import io.skerry.client.config.Surroundings;
 import io.skerry.client.config.TokenAccess;
 import java.io.IOException;
 import java.net.URI;
@@ -62,13 +62,13 @@ final class Settings {
   private static final long TOKEN_DAYS = 7;
   private static final String PREFIX = "fs." + SCHEME + '.';
   private static final long BLOCK_BYTES = 128L << 20;
-  private static final long MEMORY_MIN = 4L << 20;
+  private static final long MIN_MEMORY = 4L << 20;
 
   /// The library's own default. With half of it four streams have no room for long calls.
-  private static final long MEMORY_MAX = 128L << 20;
+  private static final long MAX_MEMORY = 128L << 20;
 
   /// Some 140,000 files.
-  private static final long METADATA_MAX = 256L << 20;
+  private static final long MAX_METADATA = 256L << 20;
 
   private final String cluster;
   private final Configuration configuration;
@@ -131,8 +131,8 @@ final class Settings {
 
   /// @throws IOException if the cluster or the identity is not known, or a value cannot be used
   ClientConfig clientConfig() throws IOException {
-    Surroundings process = Surroundings.ofProcess();
-    Surroundings surroundings =
+    ProcessEnvironment process = ProcessEnvironment.ofProcess();
+    ProcessEnvironment environment =
         text(CONFIG).map(file -> process.with("SKERRY_CONFIG", file)).orElse(process);
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     URI service = uri();
@@ -141,8 +141,8 @@ final class Settings {
       ClientConfig config =
           delegated.isPresent()
               ? TokenAccess.config(
-                  "delegation token", delegated.get(), Optional.empty(), surroundings)
-              : ownConfig(surroundings);
+                  "delegation token", delegated.get(), Optional.empty(), environment)
+              : ownConfig(environment);
       if (delegated.isPresent()) {
         // Jobs that outlive a token are handed the next one in the same credentials.
         config.login().orElseThrow().follow(() -> DelegationTokens.find(user, service));
@@ -157,7 +157,7 @@ final class Settings {
               key(TIMEOUT), timeout.toSeconds(), TimeUnit.SECONDS, TimeUnit.MILLISECONDS);
       long contents = configuration.getLongBytes(key(CONTENT_CACHE), 0);
       if (contents != 0 || text(CONTENT_DIRECTORY).isPresent()) {
-        Path usual = new Profiles(surroundings).contentCache();
+        Path usual = new Profiles(environment).contentCache();
         Path directory = text(CONTENT_DIRECTORY).map(Path::of).orElse(usual);
         config = config.withContentCache(new ContentCache(directory, contents));
       }
@@ -173,21 +173,21 @@ final class Settings {
   }
 
   /// That of the process itself, as for all doors.
-  private ClientConfig ownConfig(Surroundings surroundings) {
+  private ClientConfig ownConfig(ProcessEnvironment environment) {
     Optional<String> identity = text(IDENTITY);
-    return TokenAccess.of(surroundings, identity, Optional.of(cluster))
+    return TokenAccess.of(environment, identity, Optional.of(cluster))
         .orElseGet(
             () ->
-                new Profiles(surroundings)
+                new Profiles(environment)
                     .named(cluster)
-                    .clientConfig(identity.or(() -> surroundings.variable("SKERRY_AS"))));
+                    .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
   }
 
   /// Jobs look at the same names again and again; what is kept is never older than what the service
   /// would answer.
   private long metadataCache(ClientConfig profile) {
     long heapShare = Runtime.getRuntime().maxMemory() / 16;
-    long usual = Math.max(MEMORY_MIN, Math.min(METADATA_MAX, heapShare));
+    long usual = Math.max(MIN_MEMORY, Math.min(MAX_METADATA, heapShare));
     return configuration.getLongBytes(
         key(METADATA_CACHE), Math.max(profile.metadataCacheBytes(), usual));
   }
@@ -195,6 +195,6 @@ final class Settings {
   private long memory() {
     long heapShare = Runtime.getRuntime().maxMemory() / 8;
     return configuration.getLongBytes(
-        key(MEMORY), Math.max(MEMORY_MIN, Math.min(MEMORY_MAX, heapShare)));
+        key(MEMORY), Math.max(MIN_MEMORY, Math.min(MAX_MEMORY, heapShare)));
   }
 }

@@ -63,7 +63,7 @@ final class SkerryBulkDelete implements BulkDelete {
     List<Map.Entry<Path, String>> failed = new ArrayList<>();
     for (int i = 0; i < paths.size(); i++) {
       Path path = paths.get(i);
-      outcomes.get(i).join().ifPresent(why -> failed.add(Map.entry(path, why)));
+      outcomes.get(i).join().ifPresent(reason -> failed.add(Map.entry(path, reason)));
     }
     return failed;
   }

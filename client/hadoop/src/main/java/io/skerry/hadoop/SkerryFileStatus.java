@@ -18,14 +18,14 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
   private final long version;
 
   /// How a namespace keeps its files.
-  record Storage(int copies, long blockBytes) {}
+  record Storage(int replicas, long blockBytes) {}
 
   /// @param link what a symbolic link leads to
   SkerryFileStatus(FileStatus status, Path path, Optional<Path> link, Storage storage) {
     super(
         status.isDirectory() ? 0 : status.size(),
         status.isDirectory(),
-        status.isDirectory() ? 0 : storage.copies(),
+        status.isDirectory() ? 0 : storage.replicas(),
         status.isDirectory() ? 0 : storage.blockBytes(),
         status.mtime().toEpochMilli(),
         status.atime().toEpochMilli(),

@@ -1,7 +1,7 @@
 package io.skerry.hadoop;
 
-import io.skerry.client.AccessLists;
-import io.skerry.client.Links;
+import io.skerry.client.FileAcls;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.admin.UserAccount;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
@@ -81,11 +81,11 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   private static final long UNCHANGED = -1;
 
-  private final AtomicBoolean toldOfCopies = new AtomicBoolean();
-  private final Operations operations = new Operations();
+  private final AtomicBoolean toldOfReplicas = new AtomicBoolean();
+  private final OperationCounters operations = new OperationCounters();
   private final Set<Closeable> writing = ConcurrentHashMap.newKeySet();
   private URI uri = URI.create(Settings.SCHEME + ":///");
-  private @Nullable Cluster cluster;
+  private @Nullable ClusterContext cluster;
   private @Nullable Path workingDirectory;
   private volatile boolean closed;
 
@@ -103,7 +103,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     setConf(configuration);
     Settings settings = new Settings(name, configuration);
     uri = settings.uri();
-    cluster = Cluster.of(this, uri, settings);
+    cluster = ClusterContext.of(this, uri, settings);
   }
 
   @Override
@@ -128,8 +128,8 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
         new Settings(uri, getConf()).tokenLife());
   }
 
-  final Cluster cluster() {
-    Cluster found = cluster;
+  final ClusterContext cluster() {
+    ClusterContext found = cluster;
     if (found == null) {
       throw new IllegalStateException("this file system was not initialized");
     }
@@ -226,7 +226,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FsStatus getStatus(@Nullable Path path) throws IOException {
-    return Space.of(cluster().connection(), located(path == null ? new Path("/") : path));
+    return SpaceUsage.of(cluster().connection(), located(path == null ? new Path("/") : path));
   }
 
   @Override
@@ -249,13 +249,13 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FSDataInputStream open(Path path, int bufferSize) throws IOException {
-    return cluster().content().open(reads(Operations.OPEN, path), ReadPolicy.ADAPTIVE);
+    return cluster().content().open(reads(OperationCounters.OPEN, path), ReadPolicy.ADAPTIVE);
   }
 
   @Override
   public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
     return new HandleOpener(cluster())
-        .open(SkerryPathHandle.of(handle.bytes()), path -> reads(Operations.OPEN, path));
+        .open(SkerryPathHandle.of(handle.bytes()), path -> reads(OperationCounters.OPEN, path));
   }
 
   @Override
@@ -266,7 +266,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     ReadPolicy policy = ReadPolicy.of(parameters.getOptions());
     return LambdaUtils.eval(
         new CompletableFuture<>(),
-        () -> cluster().content().open(reads(Operations.OPEN_FILE, path), policy));
+        () -> cluster().content().open(reads(OperationCounters.OPEN_FILE, path), policy));
   }
 
   @Override
@@ -303,9 +303,9 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   private FSDataOutputStream create(
       Path path, @Nullable FsPermission permission, boolean overwrite, boolean parents)
       throws IOException {
-    String file = writes(Operations.CREATE, path);
+    String file = writes(OperationCounters.CREATE, path);
     int mode = Objects.requireNonNullElseGet(permission, FsPermission::getFileDefault).toShort();
-    Content.Creation how = new Content.Creation(mode, umask(), overwrite, parents);
+    StreamFactory.Creation how = new StreamFactory.Creation(mode, umask(), overwrite, parents);
     return cluster().content().create(file, how);
   }
 
@@ -328,10 +328,10 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       return append(path, bufferSize, progress);
     }
     boolean overwrite = flags.contains(CreateFlag.OVERWRITE);
-    Content.Creation how =
-        new Content.Creation(
+    StreamFactory.Creation how =
+        new StreamFactory.Creation(
             permission.toShort(), umaskSparing(permission), overwrite, /* parents= */ true);
-    return cluster().content().create(writes(Operations.CREATE, path), how);
+    return cluster().content().create(writes(OperationCounters.CREATE, path), how);
   }
 
   /// For `FileContext`, too.
@@ -342,7 +342,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     if (!parents && !path.isRoot() && !getFileStatus(path.getParent()).isDirectory()) {
       throw new ParentNotDirectoryException(path.getParent().toString());
     }
-    String directory = writes(Operations.MKDIRS, path);
+    String directory = writes(OperationCounters.MKDIRS, path);
     cluster().names().makeDirectories(directory, permission.toShort(), umaskSparing(permission));
   }
 
@@ -358,31 +358,31 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public FSDataOutputStream append(Path path, int bufferSize, @Nullable Progressable progress)
       throws IOException {
-    return cluster().content().append(writes(Operations.APPEND, path));
+    return cluster().content().append(writes(OperationCounters.APPEND, path));
   }
 
   @Override
   public boolean truncate(Path path, long newLength) throws IOException {
-    String file = writes(Operations.TRUNCATE, path);
+    String file = writes(OperationCounters.TRUNCATE, path);
     long size = cluster().names().status(file).size();
     if (newLength < 0 || newLength > size) {
       throw new PathIOException(
           path.toString(), "cannot be cut to " + newLength + " bytes, it has " + size);
     }
-    Failures.finding(() -> cluster().files().truncate(file, newLength));
+    HadoopExceptions.finding(() -> cluster().files().truncate(file, newLength));
     return true;
   }
 
   @Override
   public void concat(Path target, Path[] sources) throws IOException {
-    String file = writes(Operations.CONCAT, target);
+    String file = writes(OperationCounters.CONCAT, target);
     List<String> parts = Arrays.stream(sources).map(this::located).toList();
-    Failures.finding(() -> cluster().files().concatenate(file, parts));
+    HadoopExceptions.finding(() -> cluster().files().concatenate(file, parts));
   }
 
   @Override
   public boolean rename(Path source, Path target) throws IOException {
-    return cluster().renames().rename(writes(Operations.RENAME, source), located(target));
+    return cluster().renames().rename(writes(OperationCounters.RENAME, source), located(target));
   }
 
   @Override
@@ -393,18 +393,18 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   void renameOrFail(Path source, Path target, boolean overwrite) throws IOException {
-    String from = writes(Operations.RENAME, source);
+    String from = writes(OperationCounters.RENAME, source);
     cluster().renames().renameOrFail(from, located(target), overwrite);
   }
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
-    return cluster().names().delete(writes(Operations.DELETE, path), recursive);
+    return cluster().names().delete(writes(OperationCounters.DELETE, path), recursive);
   }
 
   @Override
   public boolean mkdirs(Path path, @Nullable FsPermission permission) throws IOException {
-    String directory = writes(Operations.MKDIRS, path);
+    String directory = writes(OperationCounters.MKDIRS, path);
     int mode = Objects.requireNonNullElseGet(permission, FsPermission::getDirDefault).toShort();
     cluster().names().makeDirectories(directory, mode, umask());
     return true;
@@ -412,27 +412,27 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
-    String file = reads(Operations.GET_FILE_STATUS, path);
+    String file = reads(OperationCounters.GET_FILE_STATUS, path);
     Path qualified = cluster().paths().qualified(path).orElseGet(() -> makeQualified(path));
     return cluster().statuses().of(cluster().names().status(file), qualified);
   }
 
   @Override
   public FileStatus[] listStatus(Path path) throws IOException {
-    String directory = reads(Operations.LIST_STATUS, path);
+    String directory = reads(OperationCounters.LIST_STATUS, path);
     return cluster().statuses().ofAll(cluster().names().listAll(directory));
   }
 
   @Override
   public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
-    String directory = reads(Operations.LIST_STATUS, path);
+    String directory = reads(OperationCounters.LIST_STATUS, path);
     return new Listing<>(cluster().names().list(directory), cluster().statuses()::of);
   }
 
   @Override
   protected RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path, PathFilter filter)
       throws IOException {
-    String directory = reads(Operations.LIST_LOCATED_STATUS, path);
+    String directory = reads(OperationCounters.LIST_LOCATED_STATUS, path);
     return RemoteIterators.filteringRemoteIterator(
         new LocatedListing(cluster(), directory, /* tree= */ false),
         status -> filter.accept(status.getPath()));
@@ -441,7 +441,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public RemoteIterator<LocatedFileStatus> listFiles(Path path, boolean recursive)
       throws IOException {
-    String directory = reads(Operations.LIST_LOCATED_STATUS, path);
+    String directory = reads(OperationCounters.LIST_LOCATED_STATUS, path);
     return RemoteIterators.filteringRemoteIterator(
         new LocatedListing(cluster(), directory, recursive), FileStatus::isFile);
   }
@@ -460,14 +460,15 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public ContentSummary getContentSummary(Path path) throws IOException {
-    return new TreeSummary(cluster().connection()).of(reads(Operations.GET_CONTENT_SUMMARY, path));
+    return new TreeSummary(cluster().connection())
+        .of(reads(OperationCounters.GET_CONTENT_SUMMARY, path));
   }
 
   /// Of a namespace or a directory with a quota at once, of any other by counting.
   @Override
   public QuotaUsage getQuotaUsage(Path path) throws IOException {
-    String directory = reads(Operations.GET_CONTENT_SUMMARY, path);
-    Optional<QuotaUsage> counted = Space.usage(cluster().connection(), directory);
+    String directory = reads(OperationCounters.GET_CONTENT_SUMMARY, path);
+    Optional<QuotaUsage> counted = SpaceUsage.usage(cluster().connection(), directory);
     return counted.isPresent()
         ? counted.get()
         : new TreeSummary(cluster().connection()).of(directory);
@@ -484,7 +485,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       return false;
     }
     boolean same = status.getReplication() == replication;
-    if (status.isFile() && !same && !toldOfCopies.getAndSet(true)) {
+    if (status.isFile() && !same && !toldOfReplicas.getAndSet(true)) {
       System.getLogger(SkerryFileSystem.class.getName())
           .log(
               System.Logger.Level.INFO,
@@ -496,7 +497,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   /// For administrators.
   @Override
   public void setQuota(Path path, long names, long space) throws IOException {
-    Space.setQuota(cluster().connection(), located(path), names, space);
+    SpaceUsage.setQuota(cluster().connection(), located(path), names, space);
   }
 
   /// That of HDFS for equal content where `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, at the
@@ -504,30 +505,31 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public @Nullable FileChecksum getFileChecksum(Path path, long length) throws IOException {
     return CompositeChecksum.asked(getConf())
-        ? CompositeChecksum.of(cluster().content(), reads(Operations.OPEN, path), length)
+        ? CompositeChecksum.of(cluster().content(), reads(OperationCounters.OPEN, path), length)
         : null;
   }
 
   @Override
   public void setPermission(Path path, FsPermission permission) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
     cluster().names().setPermission(file, permission.toShort());
   }
 
   @Override
   public void setOwner(Path path, @Nullable String user, @Nullable String group)
       throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
     Optional<String> owner = Optional.ofNullable(user).filter(name -> !name.isEmpty());
     Optional<String> owning = Optional.ofNullable(group).filter(name -> !name.isEmpty());
-    Failures.finding(() -> cluster().files().setOwner(file, owner, owning, Links.FOLLOW));
+    HadoopExceptions.finding(
+        () -> cluster().files().setOwner(file, owner, owning, LinkPolicy.FOLLOW));
   }
 
   @Override
   public void setTimes(Path path, long modified, long accessed) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.finding(
-        () -> cluster().files().setTimes(file, time(accessed), time(modified), Links.FOLLOW));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.finding(
+        () -> cluster().files().setTimes(file, time(accessed), time(modified), LinkPolicy.FOLLOW));
   }
 
   private static Optional<Instant> time(long millis) {
@@ -537,17 +539,17 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   /// Asks for the identity, which need not be the user of the process.
   @Override
   public void access(Path path, FsAction wanted) throws IOException {
-    String file = reads(Operations.GET_ATTRIBUTES, path);
+    String file = reads(OperationCounters.GET_ATTRIBUTES, path);
     io.skerry.client.FileStatus status = cluster().names().status(file);
     boolean allowed =
-        Failures.finding(
+        HadoopExceptions.finding(
             () -> {
-              AccessLists lists =
+              FileAcls lists =
                   status.hasAcl()
                       ? cluster().files().attributes().acl(file)
-                      : new AccessLists(status, List.of(), List.of());
+                      : new FileAcls(status, List.of(), List.of());
               UserAccount caller = cluster().connection().skerry().cluster().whoAmI();
-              return lists.allow(caller, AclTranslation.rights(wanted));
+              return lists.allow(caller, AclMapper.rights(wanted));
             });
     if (!allowed) {
       throw new AccessControlException(path + ": no right to " + wanted);
@@ -556,69 +558,70 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public void modifyAclEntries(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.doing(() -> cluster().acls().modify(file, entries));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.doing(() -> cluster().acls().modify(file, entries));
   }
 
   @Override
   public void removeAclEntries(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.doing(() -> cluster().acls().remove(file, entries));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.doing(() -> cluster().acls().remove(file, entries));
   }
 
   @Override
   public void removeDefaultAcl(Path path) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.doing(() -> cluster().acls().removeDefault(file));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.doing(() -> cluster().acls().removeDefault(file));
   }
 
   @Override
   public void removeAcl(Path path) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.doing(() -> cluster().acls().removeAll(file));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.doing(() -> cluster().acls().removeAll(file));
   }
 
   @Override
   public void setAcl(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(Operations.SET_ATTRIBUTES, path);
-    Failures.doing(() -> cluster().acls().set(file, entries));
+    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.doing(() -> cluster().acls().set(file, entries));
   }
 
   @Override
   public AclStatus getAclStatus(Path path) throws IOException {
-    String file = reads(Operations.GET_ATTRIBUTES, path);
-    return AclTranslation.status(Failures.finding(() -> cluster().files().attributes().acl(file)));
+    String file = reads(OperationCounters.GET_ATTRIBUTES, path);
+    return AclMapper.status(
+        HadoopExceptions.finding(() -> cluster().files().attributes().acl(file)));
   }
 
   @Override
   public void setXAttr(Path path, String name, byte[] value, EnumSet<XAttrSetFlag> flags)
       throws IOException {
-    cluster().attributes().set(writes(Operations.SET_ATTRIBUTES, path), name, value, flags);
+    cluster().attributes().set(writes(OperationCounters.SET_ATTRIBUTES, path), name, value, flags);
   }
 
   @Override
   public byte[] getXAttr(Path path, String name) throws IOException {
-    return cluster().attributes().get(reads(Operations.GET_ATTRIBUTES, path), name);
+    return cluster().attributes().get(reads(OperationCounters.GET_ATTRIBUTES, path), name);
   }
 
   @Override
   public Map<String, byte[]> getXAttrs(Path path) throws IOException {
-    return cluster().attributes().all(reads(Operations.GET_ATTRIBUTES, path));
+    return cluster().attributes().all(reads(OperationCounters.GET_ATTRIBUTES, path));
   }
 
   @Override
   public Map<String, byte[]> getXAttrs(Path path, List<String> names) throws IOException {
-    return cluster().attributes().get(reads(Operations.GET_ATTRIBUTES, path), names);
+    return cluster().attributes().get(reads(OperationCounters.GET_ATTRIBUTES, path), names);
   }
 
   @Override
   public List<String> listXAttrs(Path path) throws IOException {
-    return cluster().attributes().list(reads(Operations.GET_ATTRIBUTES, path));
+    return cluster().attributes().list(reads(OperationCounters.GET_ATTRIBUTES, path));
   }
 
   @Override
   public void removeXAttr(Path path, String name) throws IOException {
-    cluster().attributes().remove(writes(Operations.SET_ATTRIBUTES, path), name);
+    cluster().attributes().remove(writes(OperationCounters.SET_ATTRIBUTES, path), name);
   }
 
   @Override
@@ -628,29 +631,29 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public void createSymlink(Path target, Path link, boolean createParent) throws IOException {
-    String file = writes(Operations.CREATE, link);
+    String file = writes(OperationCounters.CREATE, link);
     String text = cluster().paths().linkText(target);
     if (createParent) {
       mkdirs(link.getParent());
     }
-    Failures.making(() -> cluster().files().createSymbolicLink(file, text));
+    HadoopExceptions.making(() -> cluster().files().createSymbolicLink(file, text));
   }
 
   /// The status of a link itself.
   @Override
   public FileStatus getFileLinkStatus(Path path) throws IOException {
-    String file = reads(Operations.GET_FILE_STATUS, path);
+    String file = reads(OperationCounters.GET_FILE_STATUS, path);
     return cluster()
         .statuses()
-        .of(Failures.finding(() -> cluster().files().stat(file)), makeQualified(path));
+        .of(HadoopExceptions.finding(() -> cluster().files().stat(file)), makeQualified(path));
   }
 
   @Override
   public Path getLinkTarget(Path path) throws IOException {
-    String file = reads(Operations.GET_FILE_STATUS, path);
+    String file = reads(OperationCounters.GET_FILE_STATUS, path);
     return cluster()
         .statuses()
-        .target(Failures.finding(() -> cluster().files().stat(file)))
+        .target(HadoopExceptions.finding(() -> cluster().files().stat(file)))
         .orElseThrow(() -> new FileNotFoundException(path + ": is no symbolic link"));
   }
 

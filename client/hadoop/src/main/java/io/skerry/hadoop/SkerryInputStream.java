@@ -88,7 +88,7 @@ final class SkerryInputStream extends FSInputStream
     if (position >= reader.size()) {
       return -1;
     }
-    int count = Failures.finding(() -> cursor.read(position, bytes, offset, length));
+    int count = HadoopExceptions.finding(() -> cursor.read(position, bytes, offset, length));
     position += count;
     counted(count);
     return count;
@@ -111,7 +111,7 @@ final class SkerryInputStream extends FSInputStream
     if (length == 0) {
       return 0;
     }
-    int count = Failures.finding(() -> reader.read(from, bytes, offset, length));
+    int count = HadoopExceptions.finding(() -> reader.read(from, bytes, offset, length));
     counted(Math.max(0, count));
     return count;
   }
@@ -186,7 +186,7 @@ final class SkerryInputStream extends FSInputStream
       throws IOException {
     requireOpen();
     counters.incrementCounter(StreamStatisticNames.STREAM_READ_VECTORED_OPERATIONS);
-    owner.count(Operations.VECTORED_READS);
+    owner.count(OperationCounters.VECTORED_READS);
     new VectoredReads(reader, owner.workers(), this::countBytes).start(ranges, allocate);
   }
 

@@ -45,14 +45,14 @@ final class SkerryOutputStream extends OutputStream
   @Override
   public void write(int b) throws IOException {
     requireOpen();
-    Failures.doing(() -> writer.write(b));
+    HadoopExceptions.doing(() -> writer.write(b));
     counters.incrementCounter(StreamStatisticNames.STREAM_WRITE_BYTES);
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     requireOpen();
-    Failures.doing(() -> writer.write(bytes, offset, length));
+    HadoopExceptions.doing(() -> writer.write(bytes, offset, length));
     counters.incrementCounter(StreamStatisticNames.STREAM_WRITE_BYTES, length);
   }
 
@@ -71,7 +71,7 @@ final class SkerryOutputStream extends OutputStream
   }
 
   private void commit() throws IOException {
-    Failures.doing(writer::sync);
+    HadoopExceptions.doing(writer::sync);
     owner.writing().add(this);
   }
 
@@ -80,7 +80,7 @@ final class SkerryOutputStream extends OutputStream
     if (!closed) {
       closed = true;
       owner.writing().remove(this);
-      Failures.doing(writer::close);
+      HadoopExceptions.doing(writer::close);
     }
   }
 

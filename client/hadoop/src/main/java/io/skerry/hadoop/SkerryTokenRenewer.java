@@ -16,7 +16,7 @@ import org.apache.hadoop.security.token.TokenRenewer;
 /// Looks after delegation tokens for whoever runs the jobs. It needs nothing but the tokens: no
 /// identity of its own and no configuration.
 public final class SkerryTokenRenewer extends TokenRenewer {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public boolean handleKind(Text kind) {
@@ -60,7 +60,7 @@ public final class SkerryTokenRenewer extends TokenRenewer {
 
   private static TokenLogin login(Token<?> token) throws IOException {
     try {
-      return TokenLogin.begin(DelegationTokens.text(token), PATIENCE);
+      return TokenLogin.begin(DelegationTokens.text(token), TIMEOUT);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
         throw (InvalidToken) new InvalidToken(String.valueOf(e.getMessage())).initCause(e);

@@ -2,7 +2,7 @@ package io.skerry.hadoop;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
 import org.apache.hadoop.fs.ContentSummary;
@@ -24,10 +24,10 @@ final class TreeSummary {
   }
 
   ContentSummary of(String path) throws IOException {
-    FileStatus top = Failures.finding(() -> files.stat(path, Links.FOLLOW));
+    FileStatus top = HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
     if (ClusterPaths.namespace(top.path()).isEmpty()) {
       directoryCount++;
-      for (FileStatus namespace : Failures.finding(() -> files.list(top.path()))) {
+      for (FileStatus namespace : HadoopExceptions.finding(() -> files.list(top.path()))) {
         count(namespace.path());
       }
     } else {
@@ -40,20 +40,22 @@ final class TreeSummary {
             .fileCount(fileCount)
             .directoryCount(directoryCount);
     if (top.isDirectory()) {
-      Space.usage(connection, path)
+      SpaceUsage.usage(connection, path)
           .ifPresent(limits -> summary.quota(limits.getQuota()).spaceQuota(limits.getSpaceQuota()));
     }
     return summary.build();
   }
 
   private void count(String tree) throws IOException {
-    TreeUsage sum = Failures.finding(() -> files.usage(tree, Links.FOLLOW));
+    TreeUsage sum = HadoopExceptions.finding(() -> files.usage(tree, LinkPolicy.FOLLOW));
     if (sum.closed() > 0) {
       throw new AccessControlException(
           tree + ": " + sum.closed() + " directories in it may not be read by the caller");
     }
     bytes += sum.bytes();
-    space += sum.bytes() * Failures.finding(() -> connection.copies(ClusterPaths.namespace(tree)));
+    space +=
+        sum.bytes()
+            * HadoopExceptions.finding(() -> connection.replicas(ClusterPaths.namespace(tree)));
     fileCount += sum.files();
     directoryCount += sum.directories();
   }

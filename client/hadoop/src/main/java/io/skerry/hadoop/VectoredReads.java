@@ -21,9 +21,9 @@ final class VectoredReads {
   private static final int ALIGNMENT = 1;
 
   /// A gap below a stored block would be fetched with its neighbours anyway.
-  private static final int GAP_MAX = 64 * 1024;
+  private static final int MAX_GAP = 64 * 1024;
 
-  private static final int TOGETHER_MAX = 4 << 20;
+  private static final int MAX_TOGETHER = 4 << 20;
 
   private final FileReader reader;
   private final Executor executor;
@@ -46,7 +46,7 @@ final class VectoredReads {
       throws EOFException {
 
     List<CombinedFileRange> together =
-        VectoredReadUtils.mergeSortedRanges(sorted(ranges), ALIGNMENT, GAP_MAX, TOGETHER_MAX);
+        VectoredReadUtils.mergeSortedRanges(sorted(ranges), ALIGNMENT, MAX_GAP, MAX_TOGETHER);
     for (CombinedFileRange one : together) {
       List<Wanted> wanted = new ArrayList<>(one.getUnderlying().size());
       for (FileRange range : one.getUnderlying()) {
@@ -94,7 +94,7 @@ final class VectoredReads {
         one.result().complete(target);
       }
     } catch (SkerryException e) {
-      fail(wanted, Failures.of(e));
+      fail(wanted, HadoopExceptions.of(e));
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
       fail(wanted, e);
     }

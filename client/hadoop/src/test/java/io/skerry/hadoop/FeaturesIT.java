@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 
 /// What Hadoop's contract tests leave out.
 final class FeaturesIT {
-  private static final Path FOLDER = new Path("/demo/features");
+  private static final Path DIR = new Path("/demo/features");
 
   private FileSystem files = open(TestCluster.configuration(TestCluster.WHOLE));
 
@@ -67,20 +67,20 @@ final class FeaturesIT {
   }
 
   @BeforeEach
-  void makeFolder() throws IOException {
+  void makeDir() throws IOException {
     assertEquals("skerry", files.getUri().getScheme());
-    files.delete(FOLDER, true);
-    assertTrue(files.mkdirs(FOLDER));
+    files.delete(DIR, true);
+    assertTrue(files.mkdirs(DIR));
   }
 
   @AfterEach
   void close() throws IOException {
-    files.delete(FOLDER, true);
+    files.delete(DIR, true);
     files.close();
   }
 
   private Path write(String name, byte[] content) throws IOException {
-    Path file = new Path(FOLDER, name);
+    Path file = new Path(DIR, name);
     try (FSDataOutputStream out = files.create(file, true)) {
       out.write(content);
     }
@@ -161,7 +161,7 @@ final class FeaturesIT {
     assertTrue(files.truncate(file, 4));
     assertArrayEquals(text("0123"), read(file));
     assertThrows(PathIOException.class, () -> files.truncate(file, 5));
-    assertThrows(FileNotFoundException.class, () -> files.truncate(new Path(FOLDER, "none"), 0));
+    assertThrows(FileNotFoundException.class, () -> files.truncate(new Path(DIR, "none"), 0));
   }
 
   @Test
@@ -208,10 +208,10 @@ final class FeaturesIT {
     files.removeAcl(file);
     assertEquals(0640, files.getFileStatus(file).getPermission().toShort());
 
-    files.modifyAclEntries(FOLDER, AclEntry.parseAclSpec("default:user:bob:r-x", true));
+    files.modifyAclEntries(DIR, AclEntry.parseAclSpec("default:user:bob:r-x", true));
     assertTrue(files.getAclStatus(write("heir", text("x"))).toString().contains("user:bob:r-x"));
-    files.removeDefaultAcl(FOLDER);
-    assertEquals(List.of(), files.getAclStatus(FOLDER).getEntries());
+    files.removeDefaultAcl(DIR);
+    assertEquals(List.of(), files.getAclStatus(DIR).getEntries());
   }
 
   @Test
@@ -232,17 +232,17 @@ final class FeaturesIT {
   @Test
   void symbolicLinksAreFollowedAndShown() throws IOException {
     Path file = write("target", text("content"));
-    Path link = new Path(FOLDER, "link");
+    Path link = new Path(DIR, "link");
     files.createSymlink(file, link, false);
     assertArrayEquals(text("content"), read(link));
     assertTrue(files.getFileStatus(link).isFile());
     assertTrue(files.getFileLinkStatus(link).isSymlink());
     assertEquals(files.makeQualified(file), files.getLinkTarget(link));
-    files.createSymlink(new Path("target"), new Path(FOLDER, "relative"), false);
-    assertArrayEquals(text("content"), read(new Path(FOLDER, "relative")));
+    files.createSymlink(new Path("target"), new Path(DIR, "relative"), false);
+    assertArrayEquals(text("content"), read(new Path(DIR, "relative")));
     assertThrows(
         PathIOException.class,
-        () -> files.createSymlink(new Path("hdfs://x/y"), new Path(FOLDER, "out"), false));
+        () -> files.createSymlink(new Path("hdfs://x/y"), new Path(DIR, "out"), false));
   }
 
   @Test
@@ -258,13 +258,13 @@ final class FeaturesIT {
     assertThrows(InvalidPathHandleException.class, () -> files.open(exact));
     files.open(byPath).close();
     PathHandle anywhere = files.getPathHandle(status, Options.HandleOpt.reference());
-    assertTrue(files.rename(file, new Path(FOLDER, "moved")));
+    assertTrue(files.rename(file, new Path(DIR, "moved")));
     write("handled", text("another file"));
     assertThrows(InvalidPathHandleException.class, () -> files.open(byPath));
     try (FSDataInputStream in = files.open(anywhere)) {
       assertArrayEquals(text("two"), in.readAllBytes());
     }
-    files.delete(new Path(FOLDER, "moved"), false);
+    files.delete(new Path(DIR, "moved"), false);
     assertThrows(InvalidPathHandleException.class, () -> files.open(anywhere));
   }
 
@@ -306,12 +306,12 @@ final class FeaturesIT {
       assertEquals(1_000_000, files.getContentSummary(scratch).getQuota());
       admin.setQuota(scratch, -1, -1);
     }
-    assertEquals(1, files.getQuotaUsage(FOLDER).getFileAndDirectoryCount());
+    assertEquals(1, files.getQuotaUsage(DIR).getFileAndDirectoryCount());
   }
 
   @Test
   void administratorsLimitDirectories() throws IOException {
-    Path project = new Path(FOLDER, "project");
+    Path project = new Path(DIR, "project");
     Path two = new Path(project, "two");
     files.mkdirs(new Path(project, "one"));
     assertThrows(AccessControlException.class, () -> files.setQuota(project, 2, -1));
@@ -348,7 +348,7 @@ final class FeaturesIT {
 
   @Test
   void roomOfNamespaceAndClusterIsTold() throws IOException {
-    assertTrue(files.getStatus(FOLDER).getCapacity() > 0);
+    assertTrue(files.getStatus(DIR).getCapacity() > 0);
     assertTrue(files.getStatus().getRemaining() > 0);
   }
 
@@ -364,9 +364,9 @@ final class FeaturesIT {
 
   @Test
   void namesThatHadoopWouldParseAreListedAndOpened() throws IOException {
-    Path odd = new Path("skerry", "test", FOLDER.toUri().getPath() + "/a:b [c] %41");
+    Path odd = new Path("skerry", "test", DIR.toUri().getPath() + "/a:b [c] %41");
     files.create(odd).close();
-    FileStatus listed = files.listStatus(FOLDER)[0];
+    FileStatus listed = files.listStatus(DIR)[0];
     assertEquals(odd, listed.getPath());
     assertTrue(files.delete(listed.getPath(), false));
   }
@@ -375,13 +375,13 @@ final class FeaturesIT {
   void fileContextsReplaceInOneStep() throws IOException {
     FileContext context =
         FileContext.getFileContext(files.getUri(), TestCluster.configuration(TestCluster.WHOLE));
-    Path file = new Path(FOLDER, "made");
+    Path file = new Path(DIR, "made");
     context.create(file, EnumSet.of(CreateFlag.CREATE), Options.CreateOpts.createParent()).close();
     Path target = write("taken", text("x"));
     assertThrows(FileAlreadyExistsException.class, () -> context.rename(file, target));
     context.rename(file, target, Options.Rename.OVERWRITE);
     assertEquals(0, context.getFileStatus(target).getLen());
-    assertNotNull(context.getFsStatus(FOLDER));
+    assertNotNull(context.getFsStatus(DIR));
   }
 
   @Test

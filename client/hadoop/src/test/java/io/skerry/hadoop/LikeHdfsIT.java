@@ -51,11 +51,11 @@ final class LikeHdfsIT {
     Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
     FileContext context = FileContext.getFileContext(files.getUri(), configuration);
     context.setUMask(new FsPermission((short) 02));
-    Path folder = new Path("/demo/of-context");
-    context.mkdir(folder, FsPermission.getDirDefault(), /* createParent= */ false);
-    Path file = new Path(folder, "f");
+    Path dir = new Path("/demo/of-context");
+    context.mkdir(dir, FsPermission.getDirDefault(), /* createParent= */ false);
+    Path file = new Path(dir, "f");
     context.create(file, EnumSet.of(CreateFlag.CREATE)).close();
-    assertEquals(0775, files.getFileStatus(folder).getPermission().toShort());
+    assertEquals(0775, files.getFileStatus(dir).getPermission().toShort());
     assertEquals(0664, files.getFileStatus(file).getPermission().toShort());
     context.setXAttr(file, "user.flag", null);
     assertArrayEquals(new byte[0], context.getXAttr(file, "user.flag"));
@@ -91,19 +91,19 @@ final class LikeHdfsIT {
   void noCopiesArePromisedThatAFileDoesNotGet() throws IOException {
     Path file = new Path("/demo/copies/file");
     files.create(file).close();
-    short copies = files.getFileStatus(file).getReplication();
-    assertTrue(files.setReplication(file, copies));
+    short replicas = files.getFileStatus(file).getReplication();
+    assertTrue(files.setReplication(file, replicas));
     assertFalse(files.setReplication(file, (short) 10));
-    assertFalse(files.setReplication(file.getParent(), copies));
-    assertFalse(files.setReplication(new Path("/demo/copies/none"), copies));
+    assertFalse(files.setReplication(file.getParent(), replicas));
+    assertFalse(files.setReplication(new Path("/demo/copies/none"), replicas));
   }
 
   @Test
   void removingADefaultEntryMakesNoDefaultList() throws IOException {
-    Path folder = new Path("/demo/without-defaults");
-    files.mkdirs(folder);
-    files.removeAclEntries(folder, AclEntry.parseAclSpec("default:user:bob", false));
-    assertEquals(List.of(), files.getAclStatus(folder).getEntries());
+    Path dir = new Path("/demo/without-defaults");
+    files.mkdirs(dir);
+    files.removeAclEntries(dir, AclEntry.parseAclSpec("default:user:bob", false));
+    assertEquals(List.of(), files.getAclStatus(dir).getEntries());
   }
 
   @Test
@@ -161,31 +161,30 @@ final class LikeHdfsIT {
 
   @Test
   void changesOfListsGiveNoRightsByTheWay() throws IOException {
-    Path folder = new Path("/demo/closing");
-    files.mkdirs(folder);
+    Path dir = new Path("/demo/closing");
+    files.mkdirs(dir);
     files.setAcl(
-        folder,
-        AclEntry.parseAclSpec("user::rwx,group::---,other::---,default:user:bob:rwx", true));
+        dir, AclEntry.parseAclSpec("user::rwx,group::---,other::---,default:user:bob:rwx", true));
     assertTrue(
         files
-            .getAclStatus(folder)
+            .getAclStatus(dir)
             .getEntries()
             .containsAll(AclEntry.parseAclSpec("default:group::---,default:other::---", true)));
 
-    files.modifyAclEntries(folder, AclEntry.parseAclSpec("user:bob:rwx", true));
-    files.setPermission(folder, new FsPermission((short) 0700));
-    files.removeAclEntries(folder, AclEntry.parseAclSpec("user:alice", false));
-    assertEquals(0700, files.getFileStatus(folder).getPermission().toShort() & 0777);
+    files.modifyAclEntries(dir, AclEntry.parseAclSpec("user:bob:rwx", true));
+    files.setPermission(dir, new FsPermission((short) 0700));
+    files.removeAclEntries(dir, AclEntry.parseAclSpec("user:alice", false));
+    assertEquals(0700, files.getFileStatus(dir).getPermission().toShort() & 0777);
   }
 
   @Test
   void aDirectoryGoesOnHandingItsGroupDown() throws IOException {
     io.skerry.client.FileSystem library = ((SkerryFileSystem) files).cluster().files();
-    Path folder = new Path("/demo/of-group");
-    files.mkdirs(folder);
-    library.setMode(folder.toString(), 02775);
-    files.setPermission(folder, new FsPermission((short) 0770));
-    assertEquals(02770, library.stat(folder.toString()).mode());
+    Path dir = new Path("/demo/of-group");
+    files.mkdirs(dir);
+    library.setMode(dir.toString(), 02775);
+    files.setPermission(dir, new FsPermission((short) 0770));
+    assertEquals(02770, library.stat(dir.toString()).mode());
   }
 
   /// It has more extents than an open brings along.

@@ -19,18 +19,18 @@ final class ParquetClient {
   private ParquetClient() {}
 
   public static void main(String[] arguments) throws Exception {
-    String folder = arguments[0];
-    FileSystem files = FileSystem.get(URI.create(folder), new Configuration());
-    files.delete(new Path(folder), true);
+    String dir = arguments[0];
+    FileSystem files = FileSystem.get(URI.create(dir), new Configuration());
+    files.delete(new Path(dir), true);
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < LINES; i++) {
       lines.append(i % 3 == 0 ? "fizz " : "plain ").append(i).append('\n');
     }
-    try (FSDataOutputStream out = files.create(new Path(folder, "in"))) {
+    try (FSDataOutputStream out = files.create(new Path(dir, "in"))) {
       out.write(lines.toString().getBytes(StandardCharsets.UTF_8));
     }
-    ParquetSum.main(new String[] {folder + "/in", folder + "/parquet", folder + "/out"});
-    try (FSDataInputStream in = files.open(new Path(folder, "out/part-r-00000"))) {
+    ParquetSum.main(new String[] {dir + "/in", dir + "/parquet", dir + "/out"});
+    try (FSDataInputStream in = files.open(new Path(dir, "out/part-r-00000"))) {
       System.out.print(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     }
     Long vectored =
@@ -38,7 +38,7 @@ final class ParquetClient {
             .counters()
             .getOrDefault(StreamStatisticNames.STREAM_READ_VECTORED_OPERATIONS, 0L);
     System.out.println("vectored reads: " + (vectored > 0));
-    System.out.println("owner: " + files.getFileStatus(new Path(folder)).getOwner());
-    files.delete(new Path(folder), true);
+    System.out.println("owner: " + files.getFileStatus(new Path(dir)).getOwner());
+    files.delete(new Path(dir), true);
   }
 }

@@ -17,25 +17,25 @@ final class PlainClient {
   private PlainClient() {}
 
   public static void main(String[] arguments) throws Exception {
-    String folder = arguments[0];
-    FileSystem files = FileSystem.get(URI.create(folder), new Configuration());
-    files.delete(new Path(folder), true);
+    String dir = arguments[0];
+    FileSystem files = FileSystem.get(URI.create(dir), new Configuration());
+    files.delete(new Path(dir), true);
     for (int i = 0; i < 3; i++) {
-      try (FSDataOutputStream out = files.create(new Path(folder, "in/" + i))) {
+      try (FSDataOutputStream out = files.create(new Path(dir, "in/" + i))) {
         out.write("to be or not to be\n".repeat(1_000).getBytes(StandardCharsets.UTF_8));
       }
     }
-    WordCount.main(new String[] {folder + "/in", folder + "/out"});
-    try (FSDataInputStream in = files.open(new Path(folder, "out/part-r-00000"))) {
+    WordCount.main(new String[] {dir + "/in", dir + "/out"});
+    try (FSDataInputStream in = files.open(new Path(dir, "out/part-r-00000"))) {
       System.out.print(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     }
-    System.out.println("success file: " + files.exists(new Path(folder, "out/_SUCCESS")));
+    System.out.println("success file: " + files.exists(new Path(dir, "out/_SUCCESS")));
     // As PySpark finds methods.
     System.out.println(
         "bulk delete: "
             + Stream.of(files.getClass().getMethods()).anyMatch(PlainClient::ownBulkDelete));
     System.out.println("native tls: " + nativeTls());
-    files.delete(new Path(folder), true);
+    files.delete(new Path(dir), true);
   }
 
   /// Whether the relocated Netty found its relocated native library.

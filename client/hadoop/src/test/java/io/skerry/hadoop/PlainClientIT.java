@@ -43,7 +43,7 @@ final class PlainClientIT {
   private static final Path SHADED = Path.of(System.getProperty("skerry.test.shaded"));
   private static final long DEADLINE_SECONDS = 120;
   private static final URI CLUSTER = URI.create(TestCluster.WHOLE);
-  private static final String FOLDER = "skerry://test/demo/plain";
+  private static final String DIR = "skerry://test/demo/plain";
 
   /// What a plain client has, by the names of jars.
   private static final List<String> PLAIN =
@@ -68,19 +68,19 @@ final class PlainClientIT {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aJobRunsWithTheOneJarOnTheNewestHadoopAndTheOldest(boolean newest, @TempDir Path folder)
+  void aJobRunsWithTheOneJarOnTheNewestHadoopAndTheOldest(boolean newest, @TempDir Path dir)
       throws Exception {
     otherHadoop = newest ? Optional.empty() : Optional.of(SHADED.resolveSibling("oldest-hadoop"));
     assertEquals(
         "be\t6000\nnot\t3000\nor\t3000\nto\t6000\nsuccess file: true\n"
             + "bulk delete: %s\nnative tls: true\n".formatted(newest),
-        run(folder, CONFIGURED, Map.of(), PlainClient.class, FOLDER));
+        run(dir, CONFIGURED, Map.of(), PlainClient.class, DIR));
   }
 
   /// Tasks of a cluster have what the job brought them: no configuration file, no certificate.
   @Test
-  void jobsOnParquetRunByTheirCredentialsAlone(@TempDir Path folder) throws Exception {
-    Path tokens = folder.resolve("tokens");
+  void jobsOnParquetRunByTheirCredentialsAlone(@TempDir Path dir) throws Exception {
+    Path tokens = dir.resolve("tokens");
     Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
     try (FileSystem files = FileSystem.newInstance(configuration)) {
       Credentials credentials = new Credentials();
@@ -91,7 +91,7 @@ final class PlainClientIT {
     }
     assertEquals(
         "fizz\t6666633333\nplain\t13333266667\nvectored reads: true\nowner: alice\n",
-        run(folder, "", tokens(tokens), ParquetClient.class, FOLDER));
+        run(dir, "", tokens(tokens), ParquetClient.class, DIR));
   }
 
   private static Map<String, String> tokens(Path file) {
@@ -100,9 +100,9 @@ final class PlainClientIT {
 
   /// As somebody copies between clusters: a token by `hadoop dtutil`, then `hadoop distcp`.
   @Test
-  void distCpCopiesATreeByTheTokenThatDtutilGot(@TempDir Path folder) throws Exception {
+  void distCpCopiesATreeByTheTokenThatDtutilGot(@TempDir Path dir) throws Exception {
     Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
-    String tokens = folder.resolve("tokens").toString();
+    String tokens = dir.resolve("tokens").toString();
     String[] get = {"get", "skerry://test", "-renewer", "yarn", tokens};
     assertEquals(0, ToolRunner.run(configuration, new DtUtilShell(), get));
     byte[] content = new byte[700_000];
@@ -114,7 +114,7 @@ final class PlainClientIT {
         }
       }
       String[] trees = {inDistCp("from").toString(), inDistCp("to").toString()};
-      run(folder, "", tokens(Path.of(tokens)), DistCp.class, trees);
+      run(dir, "", tokens(Path.of(tokens)), DistCp.class, trees);
       for (String name : List.of("to/a", "to/inner/b")) {
         try (FSDataInputStream in = files.open(inDistCp(name))) {
           assertArrayEquals(content, in.readAllBytes(), name);
@@ -130,7 +130,7 @@ final class PlainClientIT {
 
   /// `hadoop fs` with an access token of bob's, where the configuration says alice.
   @Test
-  void theShellActsForWhoseAccessTokenItHas(@TempDir Path folder) throws Exception {
+  void theShellActsForWhoseAccessTokenItHas(@TempDir Path dir) throws Exception {
     Configuration ofBob = TestCluster.configuration(TestCluster.WHOLE);
     ofBob.set("fs.skerry.identity", "bob");
     String token;
@@ -142,7 +142,7 @@ final class PlainClientIT {
       files.mkdirs(made.getParent());
       files.setPermission(made.getParent(), new FsPermission((short) 0777));
       Map<String, String> environment = Map.of("SKERRY_TOKEN", token);
-      run(folder, CONFIGURED, environment, FsShell.class, "-touchz", made.toString());
+      run(dir, CONFIGURED, environment, FsShell.class, "-touchz", made.toString());
       assertEquals("bob", files.getFileStatus(made).getOwner());
       files.delete(made.getParent(), true);
     }
@@ -152,7 +152,7 @@ final class PlainClientIT {
   ///
   /// @param properties more than every user of Hadoop has in his configuration
   private String run(
-      Path folder,
+      Path dir,
       String properties,
       Map<String, String> environment,
       Class<?> program,
@@ -161,16 +161,16 @@ final class PlainClientIT {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx512m");
-    command.add("-Duser.home=" + folder);
+    command.add("-Duser.home=" + dir);
     command.add("-cp");
-    command.add(String.join(File.pathSeparator, classPath(configured(folder, properties))));
+    command.add(String.join(File.pathSeparator, classPath(configured(dir, properties))));
     command.add(program.getName());
     command.addAll(List.of(arguments));
-    Path output = folder.resolve("output");
-    Path errors = folder.resolve("errors");
+    Path output = dir.resolve("output");
+    Path errors = dir.resolve("errors");
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .directory(folder.toFile())
+            .directory(dir.toFile())
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("SKERRY_"));
@@ -192,8 +192,8 @@ final class PlainClientIT {
   }
 
   /// A folder with the configuration of a user.
-  private static Path configured(Path folder, String properties) throws IOException {
-    Path conf = Files.createDirectories(folder.resolve("conf"));
+  private static Path configured(Path dir, String properties) throws IOException {
+    Path conf = Files.createDirectories(dir.resolve("conf"));
     Files.writeString(
         conf.resolve("core-site.xml"),
         """
@@ -207,7 +207,7 @@ final class PlainClientIT {
             <value>/demo/plain-staging</value></property>
         </configuration>
         """
-            .formatted(properties, folder.resolve("tmp")));
+            .formatted(properties, dir.resolve("tmp")));
     return conf;
   }
 

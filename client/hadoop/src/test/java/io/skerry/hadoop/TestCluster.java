@@ -55,7 +55,7 @@ public final class TestCluster {
 
   private static Path start() {
     try {
-      Path folder = emptied(Path.of("target", "cluster").toAbsolutePath());
+      Path dir = emptied(Path.of("target", "cluster").toAbsolutePath());
       Process process =
           new ProcessBuilder(
                   java25(),
@@ -71,32 +71,32 @@ public final class TestCluster {
                   "-cp",
                   System.getProperty("java.class.path"),
                   MAIN,
-                  folder.toString(),
+                  dir.toString(),
                   "scratch")
               .redirectErrorStream(true)
-              .redirectOutput(log(folder).toFile())
+              .redirectOutput(log(dir).toFile())
               .start();
-      return awaitReady(process, folder);
+      return awaitReady(process, dir);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /// What the last run left is kept until here, for whoever wants to see its logs.
-  private static Path emptied(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
+  private static Path emptied(Path dir) throws IOException {
+    if (Files.exists(dir)) {
+      try (Stream<Path> files = Files.walk(dir)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }
       }
     }
-    return Files.createDirectories(folder);
+    return Files.createDirectories(dir);
   }
 
   /// Waits for the configuration file, which appears when the cluster can be used.
-  private static Path awaitReady(Process process, Path folder) throws IOException {
-    Path config = folder.resolve("client.yaml");
+  private static Path awaitReady(Process process, Path dir) throws IOException {
+    Path config = dir.resolve("client.yaml");
     Instant deadline = Instant.now().plus(START_DEADLINE);
     try {
       while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
@@ -109,11 +109,11 @@ public final class TestCluster {
       Thread.currentThread().interrupt();
     }
     process.destroy();
-    throw new IOException("no cluster: " + Files.readString(log(folder)));
+    throw new IOException("no cluster: " + Files.readString(log(dir)));
   }
 
-  private static Path log(Path folder) {
-    return folder.resolve("cluster.log");
+  private static Path log(Path dir) {
+    return dir.resolve("cluster.log");
   }
 
   /// The program of a JDK 25, as the launchers of the distribution find it.

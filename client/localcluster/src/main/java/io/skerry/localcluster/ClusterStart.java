@@ -52,7 +52,7 @@ public final class ClusterStart {
       StandaloneDirectory.requireUsable(layout);
     } else if (!layout.readOrFail().demo()) {
       throw LocalClusterException.of(
-          layout.folder() + " holds a server without the sample users; choose another --dir");
+          layout.dir() + " holds a server without the sample users; choose another --dir");
     }
     cluster.locked(cluster.exists() ? this::up : this::startStandalone);
   }
@@ -73,7 +73,7 @@ public final class ClusterStart {
           requireNoOtherNodes(nodes, before);
           launcher.progress("converting the standalone server to a cluster; its data is kept");
           ClusterStop.stop(cluster.processes());
-          Files.writeString(layout.folder().resolve(LocalLayout.GROWING), "");
+          Files.writeString(layout.dir().resolve(LocalLayout.GROWING), "");
           layout.write(before.withNodes(nodes));
           up();
         });
@@ -114,15 +114,15 @@ public final class ClusterStart {
           StandaloneProcess server = new StandaloneProcess(layout);
           server.start(launcher);
           server.awaitReady();
-          return "running in " + layout.folder();
+          return "running in " + layout.dir();
         });
   }
 
   private String replicate(ClusterAdmin admin) throws IOException {
-    int replicas = Math.min(Members.COPIES, cluster.processes(ServerRole.STORAGE).size());
+    int replicas = Math.min(Members.REPLICAS, cluster.processes(ServerRole.STORAGE).size());
     List<String> names =
         admin.namespaces().stream()
-            .filter(namespace -> namespace.copies() < replicas && namespace.sites().anywhere())
+            .filter(namespace -> namespace.replicas() < replicas && namespace.sites().anywhere())
             .map(NamespaceStatus::name)
             .toList();
     if (!names.isEmpty()) {
@@ -136,9 +136,9 @@ public final class ClusterStart {
             () ->
                 admin.describe().placementGroups().stream()
                     .allMatch(
-                        group -> Collections.frequency(group.states(), "full") >= group.copies()),
+                        group -> Collections.frequency(group.states(), "full") >= group.replicas()),
             () -> kept(servers).forEach(ServerProcess::checkAlive));
-    Files.delete(layout.folder().resolve(LocalLayout.GROWING));
+    Files.delete(layout.dir().resolve(LocalLayout.GROWING));
     return replicas + " of all data";
   }
 
@@ -158,7 +158,7 @@ public final class ClusterStart {
         timed("new metadata servers", () -> joinMetadata(members));
       }
       timed("storage nodes and workers", () -> startOthers(members));
-      if (Files.exists(layout.folder().resolve(LocalLayout.GROWING))) {
+      if (Files.exists(layout.dir().resolve(LocalLayout.GROWING))) {
         timed("replicas", () -> replicate(admin.cluster()));
       }
     }
@@ -228,7 +228,7 @@ public final class ClusterStart {
             String name = launcher.initialize(layout.writeInitSpec(nodes, "admin"));
             Description description = new Description(name, nodes, /* demo= */ true);
             layout.write(description);
-            return description.cluster() + " in " + layout.folder();
+            return description.cluster() + " in " + layout.dir();
           });
     } finally {
       if (!cluster.exists()) {

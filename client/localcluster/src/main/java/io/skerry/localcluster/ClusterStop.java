@@ -18,8 +18,8 @@ public final class ClusterStop {
     return stop(processes, POLITE);
   }
 
-  /// @param patience until the stubborn are killed
-  public static List<String> stop(List<ServerProcess> processes, Duration patience)
+  /// @param timeout until the stubborn are killed
+  public static List<String> stop(List<ServerProcess> processes, Duration timeout)
       throws IOException {
     List<ServerProcess> living = processes.stream().filter(ServerProcess::alive).toList();
     for (ServerProcess process : living) {
@@ -27,7 +27,7 @@ public final class ClusterStop {
       // A paused process hears nothing.
       process.signal("CONT");
     }
-    List<ServerProcess> stubborn = wait(living, patience);
+    List<ServerProcess> stubborn = wait(living, timeout);
     kill(stubborn);
     for (ServerProcess process : processes) {
       process.pidFile().delete();

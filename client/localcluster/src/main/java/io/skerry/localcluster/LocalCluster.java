@@ -5,7 +5,7 @@ import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class LocalCluster {
     List<String> local = metadataServers();
     // All local metadata servers may have been replaced by ones that were added with `join`.
     return admin(
-        local.isEmpty() ? new LocalFile(layout.folder()).profile().knownServers() : local,
+        local.isEmpty() ? new LocalClusterFile(layout.dir()).profile().knownServers() : local,
         callTimeout);
   }
 
@@ -70,7 +70,7 @@ public final class LocalCluster {
   /// The same to some metadata servers only, to learn what one of them says.
   Skerry admin(List<String> servers, Duration callTimeout) {
     Description description = layout.readOrFail();
-    MutualTls tls = Identity.in(layout.identityFolder("admin")).load();
+    MutualTls tls = Identity.in(layout.identityDir("admin")).load();
     return Skerry.connect(
         ClientConfig.of(description.cluster(), servers, tls).withCallTimeout(callTimeout));
   }
@@ -133,8 +133,8 @@ public final class LocalCluster {
   /// Does something while holding the folder's lock, so that two commands never start or stop
   /// servers at once.
   public void locked(Step step) throws IOException {
-    Files.createDirectories(layout.folder());
-    locked(layout.folder().resolve("lock"), step);
+    Files.createDirectories(layout.dir());
+    locked(layout.dir().resolve("lock"), step);
   }
 
   static void locked(Path lock, Step step) throws IOException {

@@ -1,7 +1,7 @@
 package io.skerry.localcluster;
 
 import io.skerry.client.config.Identity;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Yaml;
 import io.skerry.proto.types.FormatLevel;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The folder of a local cluster and the file that describes it.
-public record LocalLayout(Path folder) {
+public record LocalLayout(Path dir) {
   /// Only what `dev` made is ever deleted, in case --dir names a folder with other things in it.
   static final List<String> OURS =
       List.of(
@@ -33,8 +33,8 @@ public record LocalLayout(Path folder) {
           "hints",
           RelayFolder.NAME,
           "init.yaml",
-          LocalFile.FILE,
-          LocalFile.FILE + ".new");
+          LocalClusterFile.FILE,
+          LocalClusterFile.FILE + ".new");
 
   /// There from before the first of those until the description is written.
   static final String BEGUN = "begun";
@@ -77,11 +77,11 @@ public record LocalLayout(Path folder) {
   }
 
   public Path file() {
-    return folder.resolve(LocalFile.FILE);
+    return dir.resolve(LocalClusterFile.FILE);
   }
 
   public Path nodes() {
-    return folder.resolve("nodes");
+    return dir.resolve("nodes");
   }
 
   public Path node(String name) {
@@ -112,15 +112,15 @@ public record LocalLayout(Path folder) {
   }
 
   public Path masterKey() {
-    return folder.resolve("keys").resolve("master.key");
+    return dir.resolve("keys").resolve("master.key");
   }
 
-  public Path identityFolder(String name) {
-    return folder.resolve("identities").resolve(name);
+  public Path identityDir(String name) {
+    return dir.resolve("identities").resolve(name);
   }
 
   public boolean hasIdentity(String name) {
-    return Files.exists(Identity.in(identityFolder(name)).certificate());
+    return Files.exists(Identity.in(identityDir(name)).certificate());
   }
 
   public Optional<Description> read() {
@@ -140,7 +140,7 @@ public record LocalLayout(Path folder) {
   /// @throws LocalClusterException if an incompatible version created the directory
   public void requireCompatible() {
     if (Files.exists(file()) && !Yaml.read(file()).text("format").equals(Optional.of(FORMAT))) {
-      throw LocalClusterException.of(FormatLevel.incompatibleData(folder.toString()));
+      throw LocalClusterException.of(FormatLevel.incompatibleData(dir.toString()));
     }
   }
 
@@ -149,13 +149,13 @@ public record LocalLayout(Path folder) {
         .orElseThrow(
             () ->
                 LocalClusterException.of(
-                    "no cluster in " + folder + "; make one with: skerry dev start"));
+                    "no cluster in " + dir + "; make one with: skerry dev start"));
   }
 
   /// Takes the folder for a new cluster.
   void begin() throws IOException {
     delete();
-    Files.createFile(folder.resolve(BEGUN));
+    Files.createFile(dir.resolve(BEGUN));
   }
 
   /// Deletes the cluster, whose servers must not run any more.
@@ -163,11 +163,11 @@ public record LocalLayout(Path folder) {
   /// @throws LocalClusterException if things with its names were made by somebody else, as `skerry
   ///   init` does
   public void delete() throws IOException {
-    Path begun = folder.resolve(BEGUN);
+    Path begun = dir.resolve(BEGUN);
     if (!Files.exists(begun) && !Files.exists(file())) {
       // A client that outlives its cluster may leave hints; they stand in nobody's way.
       for (String name : OURS) {
-        Path path = folder.resolve(name);
+        Path path = dir.resolve(name);
         if (!name.equals("hints") && Files.exists(path)) {
           throw LocalClusterException.of(
               path + " was not made by skerry dev, and stays; name another --dir");
@@ -176,7 +176,7 @@ public record LocalLayout(Path folder) {
       return;
     }
     for (String name : OURS) {
-      delete(folder.resolve(name));
+      delete(dir.resolve(name));
     }
     Files.deleteIfExists(begun);
   }
@@ -204,10 +204,10 @@ public record LocalLayout(Path folder) {
 
   /// Writes the input of the metadata server's `init` and returns its path.
   ///
-  /// @param adminFolder name of the identity folder that receives the administrator's certificate
-  public Path writeInitSpec(List<LocalNode> nodes, String adminFolder) throws IOException {
-    NodeFiles.createPrivateFolder(folder.resolve("keys"));
-    NodeFiles.createPrivateFolder(folder.resolve("identities"));
+  /// @param adminDir name of the identity folder that receives the administrator's certificate
+  public Path writeInitSpec(List<LocalNode> nodes, String adminDir) throws IOException {
+    NodeFiles.createPrivateDir(dir.resolve("keys"));
+    NodeFiles.createPrivateDir(dir.resolve("identities"));
     List<Object> servers = new ArrayList<>();
     for (LocalNode node : nodes) {
       if (node.role() == ServerRole.METADATA) {
@@ -223,10 +223,10 @@ public record LocalLayout(Path folder) {
                 "directory", node(node.name()).toString()));
       }
     }
-    Object admin = Map.of("name", "admin", "directory", identityFolder(adminFolder).toString());
+    Object admin = Map.of("name", "admin", "directory", identityDir(adminDir).toString());
     Map<String, Object> spec =
         Map.of("masterKey", masterKey().toString(), "metadata", servers, "admin", admin);
-    return Files.writeString(folder.resolve("init.yaml"), Yaml.text(spec));
+    return Files.writeString(dir.resolve("init.yaml"), Yaml.text(spec));
   }
 
   /// Writes the file whole or not at all.
@@ -258,7 +258,7 @@ public record LocalLayout(Path folder) {
     values.put("nodes", description.nodes().stream().map(LocalNode::yaml).toList());
     String head = "# A local cluster, written by `skerry dev`; its ports stay the same.\n";
     replace(file(), head + Yaml.text(values));
-    Files.deleteIfExists(folder.resolve(BEGUN));
+    Files.deleteIfExists(dir.resolve(BEGUN));
   }
 
   /// Changes a setting in a node's configuration file, effective at its next start.

@@ -6,21 +6,21 @@ import java.util.stream.Stream;
 
 /// Which servers a new local cluster shall have; gives them names, sites, racks and free ports.
 public record LocalPlan(int metadata, int storage, int worker, int sites) {
-  private static final int NODES_MAX = 26;
+  private static final int MAX_NODES = 26;
   static final PortRange PORTS = new PortRange(10_000, 10_000);
 
   public LocalPlan {
     if (metadata < 1 || metadata > 9) {
       throw LocalClusterException.usage("--metadata must be between 1 and 9");
     }
-    if (storage < 1 || storage > NODES_MAX) {
-      throw LocalClusterException.usage("--storage must be between 1 and " + NODES_MAX);
+    if (storage < 1 || storage > MAX_NODES) {
+      throw LocalClusterException.usage("--storage must be between 1 and " + MAX_NODES);
     }
-    if (worker < 0 || worker > NODES_MAX) {
-      throw LocalClusterException.usage("--worker must be between 0 and " + NODES_MAX);
+    if (worker < 0 || worker > MAX_NODES) {
+      throw LocalClusterException.usage("--worker must be between 0 and " + MAX_NODES);
     }
-    if (sites < 1 || sites > NODES_MAX) {
-      throw LocalClusterException.usage("--sites must be between 1 and " + NODES_MAX);
+    if (sites < 1 || sites > MAX_NODES) {
+      throw LocalClusterException.usage("--sites must be between 1 and " + MAX_NODES);
     }
   }
 

@@ -21,7 +21,7 @@ public final class Members {
   private static final int ATTEMPTS = 5;
 
   /// What a namespace has by default.
-  public static final int COPIES = 3;
+  public static final int REPLICAS = 3;
 
   private static final Duration TOKEN = Duration.ofMinutes(10);
   private static final Duration JOIN = Duration.ofSeconds(30);
@@ -86,8 +86,8 @@ public final class Members {
   /// Creates a namespace unless it exists, with at most one replica per storage node.
   void namespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
     if (admin.cluster().namespaces().stream().noneMatch(it -> it.name().equals(spec.name()))) {
-      boolean few = storageNodes < COPIES;
-      admin.cluster().createNamespace(few ? spec.withCopies(storageNodes, storageNodes) : spec);
+      boolean few = storageNodes < REPLICAS;
+      admin.cluster().createNamespace(few ? spec.withReplicas(storageNodes, storageNodes) : spec);
     }
   }
 
@@ -110,7 +110,7 @@ public final class Members {
     if (!layout.hasIdentity(name)) {
       JoinedIdentity identity =
           joined(LocalNode.HOST, () -> admin.cluster().createToken("user", name, "", "", TOKEN));
-      NodeFiles.writeIdentity(layout.identityFolder(name), identity);
+      NodeFiles.writeIdentity(layout.identityDir(name), identity);
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.Map;
 /// What a joined server or user keeps on disk.
 public final class NodeFiles {
   private static final String PRIVATE = "rw-------";
-  private static final String PRIVATE_FOLDER = "rwx------";
+  private static final String PRIVATE_DIR = "rwx------";
 
   private NodeFiles() {}
 
@@ -35,17 +35,17 @@ public final class NodeFiles {
   }
 
   /// Writes certificate, key and authority under their usual names.
-  public static void writeIdentity(Path folder, JoinedIdentity identity) throws IOException {
-    createPrivateFolder(folder);
-    Files.writeString(folder.resolve("certificate.pem"), identity.certificateChain());
-    Files.writeString(folder.resolve("authority.pem"), identity.authority());
-    writePrivate(folder.resolve("key.pem"), identity.privateKey());
+  public static void writeIdentity(Path dir, JoinedIdentity identity) throws IOException {
+    createPrivateDir(dir);
+    Files.writeString(dir.resolve("certificate.pem"), identity.certificateChain());
+    Files.writeString(dir.resolve("authority.pem"), identity.authority());
+    writePrivate(dir.resolve("key.pem"), identity.privateKey());
   }
 
   /// A folder that only its owner may enter.
-  public static void createPrivateFolder(Path folder) throws IOException {
-    Files.createDirectories(folder);
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(PRIVATE_FOLDER));
+  public static void createPrivateDir(Path dir) throws IOException {
+    Files.createDirectories(dir);
+    Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString(PRIVATE_DIR));
   }
 
   /// Writes a file that only its owner may read, synced: it is a key that cannot be had again.
@@ -62,9 +62,9 @@ public final class NodeFiles {
   /// @param masterKey where a metadata server finds the master key; unused by others
   /// @param learner whether a metadata server joins without a vote
   public static void writeServer(
-      Path folder, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
+      Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
       throws IOException {
-    Path conf = folder.resolve("conf.new");
+    Path conf = dir.resolve("conf.new");
     Files.createDirectories(conf);
     writeIdentity(conf.resolve("tls"), identity);
     ServerRole role = ServerRole.of(identity.role());
@@ -98,7 +98,7 @@ public final class NodeFiles {
           case WORKER -> ConfigTemplate.render(WorkerConfig.class, values);
         };
     Files.writeString(conf.resolve(role.word() + ".yaml"), text);
-    Files.move(conf, folder.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
+    Files.move(conf, dir.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private static MetadataConfig.InitialPeer peer(JoinedIdentity.Server server) {

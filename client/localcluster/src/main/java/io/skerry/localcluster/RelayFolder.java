@@ -15,33 +15,33 @@ import java.util.TreeSet;
 record RelayFolder(Path cluster) {
   static final String NAME = "relay";
 
-  private Path folder() {
+  private Path dir() {
     return cluster.resolve(NAME);
   }
 
   private Path wanted() {
-    return folder().resolve("cut");
+    return dir().resolve("cut");
   }
 
   private Path done() {
-    return folder().resolve("cut.done");
+    return dir().resolve("cut.done");
   }
 
   /// Held by who changes what is cut off.
   Path lock() {
-    return folder().resolve("lock");
+    return dir().resolve("lock");
   }
 
   Path log() {
-    return folder().resolve("log");
+    return dir().resolve("log");
   }
 
   PidFile pid() {
-    return PidFile.in(folder());
+    return PidFile.in(dir());
   }
 
   void create() throws IOException {
-    Files.createDirectories(folder());
+    Files.createDirectories(dir());
   }
 
   /// Nodes that are to be cut off.

@@ -16,13 +16,13 @@ import java.util.concurrent.locks.LockSupport;
 public final class RelayMain {
   private static final long PAUSE_NANOS = 50_000_000;
 
-  private final RelayFolder folder;
+  private final RelayFolder dir;
   private final Cuts cuts = new Cuts();
   private final Map<String, FaultProxy> relays = new HashMap<>();
   private Set<String> applied = Set.of();
 
-  private RelayMain(RelayFolder folder) {
-    this.folder = folder;
+  private RelayMain(RelayFolder dir) {
+    this.dir = dir;
   }
 
   /// The folder of the cluster is the only argument.
@@ -37,7 +37,7 @@ public final class RelayMain {
     }
     Path cluster = Path.of(arguments[0]);
     RelayMain main = new RelayMain(new RelayFolder(cluster));
-    main.folder.cutDone(Set.of());
+    main.dir.cutDone(Set.of());
     while (Files.isDirectory(cluster.resolve(RelayFolder.NAME))) {
       main.look();
       LockSupport.parkNanos(PAUSE_NANOS);
@@ -45,16 +45,16 @@ public final class RelayMain {
   }
 
   private void look() throws IOException {
-    for (LocalNode node : new LocalLayout(folder.cluster()).readOrFail().nodes()) {
+    for (LocalNode node : new LocalLayout(dir.cluster()).readOrFail().nodes()) {
       if (node.listenPort() != 0 && !relays.containsKey(node.name())) {
         take(node);
       }
     }
-    Set<String> wanted = folder.cut();
+    Set<String> wanted = dir.cut();
     if (!wanted.equals(applied)) {
       cuts.set(wanted);
       applied = new TreeSet<>(wanted);
-      folder.cutDone(applied);
+      dir.cutDone(applied);
       System.out.println("cut off: " + applied);
     }
   }
@@ -62,7 +62,7 @@ public final class RelayMain {
   private void take(LocalNode node) {
     try {
       relays.put(
-          node.name(), cuts.proxy(node.name(), node.port(), node.listenPort(), folder::processes));
+          node.name(), cuts.proxy(node.name(), node.port(), node.listenPort(), dir::processes));
       System.out.println(node.name() + ": port " + node.port() + " to port " + node.listenPort());
     } catch (IOException e) {
       // The server still has the port; it is about to be restarted behind the relay.

@@ -29,12 +29,12 @@ public final class Relays {
 
   private final LocalCluster cluster;
   private final LocalLayout layout;
-  private final RelayFolder folder;
+  private final RelayFolder dir;
 
   public Relays(LocalCluster cluster) {
     this.cluster = cluster;
     this.layout = cluster.layout();
-    this.folder = new RelayFolder(layout.folder());
+    this.dir = new RelayFolder(layout.dir());
   }
 
   /// The node with a port of its own behind the relay; a worker, which serves nothing, needs none.
@@ -56,19 +56,19 @@ public final class Relays {
         moveBehind(process.node());
       }
     }
-    folder.create();
-    if (!folder.pid().alive()) {
+    dir.create();
+    if (!dir.pid().alive()) {
       ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command(launcher)));
-      folder.pid().write(ServerProcess.spawn(program, layout.folder(), folder.log()).pid());
+      dir.pid().write(ServerProcess.spawn(program, layout.dir(), dir.log()).pid());
     }
     return "in front of all servers";
   }
 
   public void stop() throws IOException {
-    folder.pid().pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
-    new Deadline(OBEYS, "the end of the relay").await(() -> !folder.pid().alive(), () -> {});
-    folder.pid().delete();
-    folder.heal();
+    dir.pid().pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
+    new Deadline(OBEYS, "the end of the relay").await(() -> !dir.pid().alive(), () -> {});
+    dir.pid().delete();
+    dir.heal();
   }
 
   /// Puts every server behind the relay, one after the other, so that the cluster goes on serving.
@@ -95,7 +95,7 @@ public final class Relays {
   /// Nodes that are cut off now.
   public Set<String> cutOff() {
     try {
-      return folder.cutDone();
+      return dir.cutDone();
     } catch (IOException e) {
       return Set.of();
     }
@@ -104,15 +104,15 @@ public final class Relays {
   /// Changes which nodes are cut off, and returns when it is so. Commands take turns, but not with
   /// those that start servers: these may wait for a partition to end.
   public void change(Consumer<Set<String>> change) throws IOException {
-    folder.create();
+    dir.create();
     LocalCluster.locked(
-        folder.lock(),
+        dir.lock(),
         () -> {
           Set<String> wanted = new TreeSet<>(cutOff());
           change.accept(wanted);
-          folder.cut(wanted);
+          dir.cut(wanted);
           new Deadline(OBEYS, "the partition")
-              .await(() -> folder.cutDone().equals(wanted), this::checkAlive);
+              .await(() -> dir.cutDone().equals(wanted), this::checkAlive);
         });
   }
 
@@ -158,9 +158,9 @@ public final class Relays {
   }
 
   private void checkAlive() {
-    if (!folder.pid().alive()) {
+    if (!dir.pid().alive()) {
       throw LocalClusterException.of(
-          "the relay does not run (log: " + folder.log() + "); try: skerry dev start");
+          "the relay does not run (log: " + dir.log() + "); try: skerry dev start");
     }
   }
 
@@ -170,7 +170,7 @@ public final class Relays {
     command.addAll(FLAGS);
     Path jars = launcher.distribution().resolve("lib").resolve("cli");
     command.addAll(List.of("-cp", jars + "/*", RelayMain.class.getName()));
-    command.add(layout.folder().toString());
+    command.add(layout.dir().toString());
     return command;
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.localcluster;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     this.process = new StandaloneProcess(layout);
     this.lock =
         FileChannel.open(
-            layout.folder().resolve(StandaloneProcess.LOCK),
+            layout.dir().resolve(StandaloneProcess.LOCK),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE);
   }
@@ -86,8 +86,8 @@ public final class StandaloneDirectory implements AutoCloseable {
       LocalCluster cluster, Options options, LocalLayout.Initializer initializer)
       throws IOException {
     requireUsable(cluster.layout());
-    if (!Files.exists(cluster.layout().folder())) {
-      NodeFiles.createPrivateFolder(cluster.layout().folder());
+    if (!Files.exists(cluster.layout().dir())) {
+      NodeFiles.createPrivateDir(cluster.layout().dir());
     }
     StandaloneDirectory directory = new StandaloneDirectory(cluster);
     try {
@@ -105,29 +105,28 @@ public final class StandaloneDirectory implements AutoCloseable {
 
   static void requireUsable(LocalLayout layout) throws IOException {
     layout.requireCompatible();
-    Path folder = layout.folder();
+    Path dir = layout.dir();
     if (Files.exists(layout.file())) {
       if (!layout.readOrFail().standalone()) {
         throw LocalClusterException.of(
-            folder + " holds a multi-process cluster; start it with: skerry dev start");
+            dir + " holds a multi-process cluster; start it with: skerry dev start");
       }
-    } else if (Files.exists(folder)) {
+    } else if (Files.exists(dir)) {
       Set<String> allowed = new HashSet<>(StandaloneProcess.FILES);
       allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.BEGUN));
-      if (Files.exists(folder.resolve(LocalLayout.BEGUN))) {
+      if (Files.exists(dir.resolve(LocalLayout.BEGUN))) {
         allowed.addAll(LocalLayout.OURS);
       }
-      if (!list(folder).stream()
-          .allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
+      if (!list(dir).stream().allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
         throw LocalClusterException.of(
-            folder + " is not empty and has no " + LocalFile.FILE + "; use an empty directory");
+            dir + " is not empty and has no " + LocalClusterFile.FILE + "; use an empty directory");
       }
     }
   }
 
   private void acquire() throws IOException {
     if (lock.tryLock() == null) {
-      throw LocalClusterException.of(layout.folder() + " is in use by another standalone server");
+      throw LocalClusterException.of(layout.dir() + " is in use by another standalone server");
     }
     process.pid().write(ProcessHandle.current().pid());
   }
@@ -146,7 +145,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     layout.begin();
     Files.createFile(marker());
     String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
-    syncConfiguration(layout.folder());
+    syncConfiguration(layout.dir());
     layout.write(new Description(name, nodes, options.demo()));
   }
 
@@ -186,7 +185,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     if (given.isPresent() && !given.get().equals(stored)) {
       throw LocalClusterException.of(
           "%s was initialized with %s %s, which cannot be changed in place; see docs/standalone.md"
-              .formatted(layout.folder(), option, stored));
+              .formatted(layout.dir(), option, stored));
     }
   }
 
@@ -231,7 +230,7 @@ public final class StandaloneDirectory implements AutoCloseable {
         members.namespace(NamespaceSpec.of(NAMESPACE), 1);
       }
       layout.write(description);
-      syncConfiguration(layout.folder());
+      syncConfiguration(layout.dir());
       List<ServerProcess> storage = List.of(new ServerProcess(layout, node(ServerRole.STORAGE)));
       new Deadline(STEP_TIMEOUT, "the creation of placement groups")
           .await(() -> members.placed(storage), () -> {});
@@ -267,7 +266,7 @@ public final class StandaloneDirectory implements AutoCloseable {
   }
 
   private Path marker() {
-    return layout.folder().resolve(LocalLayout.INITIALIZING);
+    return layout.dir().resolve(LocalLayout.INITIALIZING);
   }
 
   /// Releases the lock. The pid file stays, so that `dev stop` waits until the process has exited.

@@ -21,16 +21,16 @@ public record StandaloneProcess(LocalLayout layout) {
 
   /// Written by the server as soon as it holds the lock.
   PidFile pid() {
-    return PidFile.standalone(layout.folder());
+    return PidFile.standalone(layout.dir());
   }
 
   /// Written by the server when it can store files.
   PidFile ready() {
-    return new PidFile(layout.folder().resolve("standalone.ready"));
+    return new PidFile(layout.dir().resolve("standalone.ready"));
   }
 
   Path log() {
-    return layout.folder().resolve("standalone.log");
+    return layout.dir().resolve("standalone.log");
   }
 
   /// Starts the server in the background unless it is running. A new directory gets free ports and
@@ -42,12 +42,12 @@ public record StandaloneProcess(LocalLayout layout) {
     Path bin = launcher.distribution().resolve("bin");
     List<String> command =
         new ArrayList<>(List.of(bin.resolve("skerry").toString(), "server", "standalone"));
-    command.add("--dir=" + layout.folder());
+    command.add("--dir=" + layout.dir());
     if (!Files.exists(layout.file())) {
       command.addAll(List.of("--port=0", "--demo"));
     }
     ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command));
-    Process process = ServerProcess.spawn(program, layout.folder(), log());
+    Process process = ServerProcess.spawn(program, layout.dir(), log());
     await(pid(), process::isAlive);
   }
 
@@ -76,7 +76,7 @@ public record StandaloneProcess(LocalLayout layout) {
 
   public void deleteFiles() throws IOException {
     for (String name : FILES) {
-      Files.deleteIfExists(layout.folder().resolve(name));
+      Files.deleteIfExists(layout.dir().resolve(name));
     }
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalPlanTest {
-  @TempDir Path folder = Path.of("");
+  @TempDir Path dir = Path.of("");
 
   @Test
   void nodesGetNamesSitesAndDifferentPorts() throws IOException {
@@ -37,7 +37,7 @@ class LocalPlanTest {
 
   @Test
   void descriptionIsReadAsItWasWritten() throws IOException {
-    LocalLayout layout = new LocalLayout(folder);
+    LocalLayout layout = new LocalLayout(dir);
     Description written = new Description("skerry-1", new LocalPlan(1, 2, 1, 1).nodes(), true);
 
     layout.write(written);
@@ -47,15 +47,15 @@ class LocalPlanTest {
 
   @Test
   void deletingTouchesOnlyWhatDevMade() throws IOException {
-    Files.writeString(folder.resolve("mine.txt"), "keep");
-    LocalLayout layout = new LocalLayout(folder);
+    Files.writeString(dir.resolve("mine.txt"), "keep");
+    LocalLayout layout = new LocalLayout(dir);
     layout.begin();
-    Files.createDirectories(folder.resolve("nodes/m1/data"));
+    Files.createDirectories(dir.resolve("nodes/m1/data"));
 
     layout.delete();
 
-    assertTrue(Files.exists(folder.resolve("mine.txt")));
-    assertTrue(Files.notExists(folder.resolve("nodes")));
+    assertTrue(Files.exists(dir.resolve("mine.txt")));
+    assertTrue(Files.notExists(dir.resolve("nodes")));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.skerry.standalone;
 
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.dev.DirectoryOption;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalNode;
@@ -67,7 +67,7 @@ public final class Main {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   private boolean help;
 
-  private final Shell shell = Shell.ofProcess();
+  private final CommandContext shell = CommandContext.ofProcess();
   private volatile Optional<StandaloneServer> server = Optional.empty();
 
   private Main() {}
@@ -87,13 +87,13 @@ public final class Main {
     } catch (CommandLine.ParameterException e) {
       main.exit(ExitCode.USAGE, e.getMessage() + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
-      main.exit(Reason.exitCode(e), Reason.line(e));
+      main.exit(FailureReason.exitCode(e), FailureReason.line(e));
     }
   }
 
   private void start() throws IOException {
     if (directory.or(() -> shell.variable("SKERRY_DIR")).orElse("").isEmpty()) {
-      throw Failure.usage("specify the server's directory with --dir DIR");
+      throw CommandException.usage("specify the server's directory with --dir DIR");
     }
     System.setProperty(HeapBudget.SHARES, "3");
     Daemon.prepareProcess();
@@ -121,7 +121,7 @@ public final class Main {
                 .formatted(
                     cluster.layout().removed(node.name()) ? "" : where,
                     cluster.layout().masterKey(),
-                    cluster.layout().folder(),
+                    cluster.layout().dir(),
                     shell.command()));
   }
 

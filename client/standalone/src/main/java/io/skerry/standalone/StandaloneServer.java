@@ -1,6 +1,6 @@
 package io.skerry.standalone;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
@@ -60,7 +60,7 @@ public final class StandaloneServer implements AutoCloseable {
     startNode(metadataNode());
     directory.startNodes(this::startNode);
     if (running.size() == 1) {
-      throw Failure.of("all nodes in " + layout.folder() + " were removed from the cluster");
+      throw CommandException.of("all nodes in " + layout.dir() + " were removed from the cluster");
     }
   }
 
@@ -86,7 +86,7 @@ public final class StandaloneServer implements AutoCloseable {
       }
     } catch (ConfigException | StartRefusedException e) {
       if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
-        throw Failure.of(node.name() + ": " + e.getMessage());
+        throw CommandException.of(node.name() + ": " + e.getMessage());
       }
       layout.markRemoved(node.name());
       stopRemoved(node, running.getFirst());

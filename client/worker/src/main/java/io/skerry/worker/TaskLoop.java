@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /// and so do the pauses.
 final class TaskLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskLoop.class);
-  private static final Duration PAUSE_MIN = Duration.ofMillis(20);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(2);
   private static final Duration STOP = Duration.ofSeconds(5);
 
@@ -83,7 +83,7 @@ final class TaskLoop implements AutoCloseable {
   ///
   /// @return when to go on
   private Duration round() throws InterruptedException {
-    Duration pause = PAUSE_MAX;
+    Duration pause = MAX_PAUSE;
     for (int group : groups.get()) {
       if (stopping.getCount() == 0) {
         break;
@@ -101,7 +101,7 @@ final class TaskLoop implements AutoCloseable {
       lastFailure = Optional.empty();
       switch (step.result()) {
         case NOTHING -> {
-          return step.next().compareTo(PAUSE_MIN) < 0 ? PAUSE_MIN : step.next();
+          return step.next().compareTo(MIN_PAUSE) < 0 ? MIN_PAUSE : step.next();
         }
         case COMPACTED -> compacted.incrementAndGet();
         case CODED -> coded.incrementAndGet();
@@ -110,8 +110,8 @@ final class TaskLoop implements AutoCloseable {
       bytes.addAndGet(step.bytes());
       boolean _ =
           stopping.await(
-              Math.min(System.nanoTime() - began, PAUSE_MAX.toNanos()), TimeUnit.NANOSECONDS);
-      return PAUSE_MIN;
+              Math.min(System.nanoTime() - began, MAX_PAUSE.toNanos()), TimeUnit.NANOSECONDS);
+      return MIN_PAUSE;
     } catch (SkerryException e) {
       failed.incrementAndGet();
       report(group, e);
@@ -119,7 +119,7 @@ final class TaskLoop implements AutoCloseable {
     } catch (RuntimeException e) {
       failed.incrementAndGet(); // a fault of the program in one task must not end all others
       log.atError().addKeyValue("group", group).setCause(e).log("task-failed");
-      return PAUSE_MAX;
+      return MAX_PAUSE;
     }
   }
 

@@ -4,8 +4,8 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
-import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
@@ -65,8 +65,8 @@ public final class WorkerServer implements Daemon.Server {
             "",
             config.statusListen().toString());
     Path beside = config.tls().certificate().toAbsolutePath().getParent();
-    KeptServers servers =
-        new KeptServers(config.metadataAddresses(), beside == null ? Path.of("") : beside);
+    PersistedServerList servers =
+        new PersistedServerList(config.metadataAddresses(), beside == null ? Path.of("") : beside);
     try {
       CertificateRenewal certificate =
           new CertificateRenewal(tls, config.tls().certificate(), clock);
@@ -85,7 +85,10 @@ public final class WorkerServer implements Daemon.Server {
   }
 
   private static Work work(
-      WorkerConfig config, MutualTls tls, KeptServers servers, WorkerMembership membership) {
+      WorkerConfig config,
+      MutualTls tls,
+      PersistedServerList servers,
+      WorkerMembership membership) {
     Skerry skerry =
         Skerry.connect(
             ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site()));

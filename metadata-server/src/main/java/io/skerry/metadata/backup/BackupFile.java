@@ -19,12 +19,12 @@ public final class BackupFile implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 20;
 
   /// Larger than any part that a server makes.
-  private static final int PART_BYTES_MAX = 64 << 20;
+  private static final int MAX_PART_BYTES = 64 << 20;
 
   private final Path file;
   private final DataInputStream in;
-  private final BackupHead head;
-  private final BackupSeal seal;
+  private final BackupHeader head;
+  private final BackupCipher encrypt;
   private long number;
 
   private BackupFile(Path file, DataInputStream in, KeyStore masters) throws IOException {
@@ -32,14 +32,14 @@ public final class BackupFile implements AutoCloseable {
     this.in = in;
     byte[] first = part();
     try {
-      this.head = BackupHead.decode(first);
+      this.head = BackupHeader.decode(first);
     } catch (IOException e) {
       throw refused(
           e.getMessage() == null ? "its beginning is cut short" : String.valueOf(e.getMessage()),
           e);
     }
     try {
-      this.seal = new BackupSeal(masters.unwrap(head.wrappedKey()), first);
+      this.encrypt = new BackupCipher(masters.unwrap(head.wrappedKey()), first);
     } catch (GeneralSecurityException e) {
       throw refused("it was made under another master key than the given one", e);
     }
@@ -67,7 +67,7 @@ public final class BackupFile implements AutoCloseable {
     }
   }
 
-  public BackupHead head() {
+  public BackupHeader head() {
     return head;
   }
 
@@ -78,7 +78,7 @@ public final class BackupFile implements AutoCloseable {
     number++;
     byte[] opened;
     try {
-      opened = seal.open(number, part());
+      opened = encrypt.open(number, part());
     } catch (GeneralSecurityException e) {
       throw refused("part " + number + " is damaged", e);
     }
@@ -98,7 +98,7 @@ public final class BackupFile implements AutoCloseable {
   private byte[] part() throws IOException {
     try {
       int length = in.readInt();
-      if (length < 0 || length > PART_BYTES_MAX) {
+      if (length < 0 || length > MAX_PART_BYTES) {
         throw refused("this is no backup, or a damaged one", new IOException("length " + length));
       }
       byte[] bytes = in.readNBytes(length);
@@ -111,8 +111,8 @@ public final class BackupFile implements AutoCloseable {
     }
   }
 
-  private IOException refused(String why, Exception cause) {
-    return new IOException("backup " + file + ": " + why + "; nothing was restored", cause);
+  private IOException refused(String reason, Exception cause) {
+    return new IOException("backup " + file + ": " + reason + "; nothing was restored", cause);
   }
 
   @Override

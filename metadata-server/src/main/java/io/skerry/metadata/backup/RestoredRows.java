@@ -2,47 +2,47 @@ package io.skerry.metadata.backup;
 
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupHolds;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MasterKeyUse;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Recount;
+import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.types.FileType;
@@ -96,27 +96,25 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case Backup r -> r.id() == backup ? Optional.of(r.completed(untilMillis)) : Optional.empty();
       // What was dead then may have been deleted since.
       case Chunk r -> r.liveBytes() == 0 ? Optional.empty() : Optional.of(placed(r));
-      case HeldChunk _ -> Optional.empty();
+      case RetainedChunk _ -> Optional.empty();
       // Maybe used or revoked since.
       case Token _, AccessToken _ -> Optional.empty();
-      case Debt _, Garbage _, Sweep _, Divergence _ -> Optional.empty();
+      case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
       case OutcomeRecord _, Peer _, JobPause _ -> Optional.empty();
-      case Acl _, BackupHolds _, Dentry _, Detached _, ExtendedAttribute _, Extent _ ->
+      case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
-      case FeedBatch _, FileKey _, Fragmented _, FormerKey _, InlineBytes _, LinkName _ ->
+      case FeedBatch _, FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _, LinkName _ ->
           Optional.of(row);
-      case Lock _, LockHolding _, MasterKeyUse _, Namespace _, Node _, Recount _ ->
+      case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _ ->
           Optional.of(row);
-      case RevokedToken _, Trashed _, User _, UserGroup _, DirectoryQuota _ -> Optional.of(row);
+      case RevokedToken _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->
+          Optional.of(row);
     };
   }
 
   /// Copies beside fragments were kept for older backups only, and may be gone.
   private static Chunk placed(Chunk chunk) {
-    return chunk
-        .coded()
-        .map(coded -> chunk.withFragments(coded, /* copies= */ false))
-        .orElse(chunk);
+    return chunk.coded().map(coded -> chunk.withShards(coded, /* copies= */ false)).orElse(chunk);
   }
 
   /// How much further the numbers of a kind go on.

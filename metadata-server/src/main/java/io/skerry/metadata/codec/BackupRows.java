@@ -2,8 +2,8 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupHolds;
-import io.skerry.metadata.model.HeldChunk;
+import io.skerry.metadata.model.BackupPins;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.BackupHoldRow;
 import io.skerry.proto.stored.BackupHoldsRow;
@@ -25,9 +25,9 @@ final class BackupRows {
         .build();
   }
 
-  static MessageLite message(BackupHolds r) {
+  static MessageLite message(BackupPins r) {
     BackupHoldsRow.Builder row = BackupHoldsRow.newBuilder();
-    for (BackupHolds.Hold hold : r.holds()) {
+    for (BackupPins.Hold hold : r.holds()) {
       row.addHolds(
           BackupHoldRow.newBuilder()
               .setBackup(hold.backup())
@@ -37,7 +37,7 @@ final class BackupRows {
     return row.build();
   }
 
-  static MessageLite message(HeldChunk r) {
+  static MessageLite message(RetainedChunk r) {
     return HeldChunkRow.newBuilder()
         .setNewestBackup(r.newestBackup())
         .setHigh(r.chunk().high())
@@ -51,16 +51,16 @@ final class BackupRows {
   }
 
   static Row holds(BackupHoldsRow r) {
-    return new BackupHolds(
+    return new BackupPins(
         r.getHoldsList().stream()
             .map(
                 hold ->
-                    new BackupHolds.Hold(
+                    new BackupPins.Hold(
                         hold.getBackup(), new ChunkId(hold.getHigh(), hold.getLow())))
             .toList());
   }
 
   static Row held(HeldChunkRow r) {
-    return new HeldChunk(r.getNewestBackup(), new ChunkId(r.getHigh(), r.getLow()));
+    return new RetainedChunk(r.getNewestBackup(), new ChunkId(r.getHigh(), r.getLow()));
   }
 }

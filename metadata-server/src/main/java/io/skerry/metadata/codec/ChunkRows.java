@@ -3,7 +3,7 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Fragmented;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.ChunkRow;
@@ -11,7 +11,7 @@ import io.skerry.proto.stored.CodedRow;
 import io.skerry.proto.stored.FragmentedRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
@@ -48,7 +48,7 @@ final class ChunkRows {
 
   private static Chunk.Coded coded(CodedRow r) {
     return new Chunk.Coded(
-        new Coding(r.getData(), r.getParity()),
+        new ErasureScheme(r.getData(), r.getParity()),
         new ChunkId(r.getFirstHigh(), r.getFirstLow()),
         r.getBackup());
   }
@@ -74,11 +74,11 @@ final class ChunkRows {
     return InlineBytesRow.newBuilder()
         .setHigh(r.chunk().high())
         .setLow(r.chunk().low())
-        .setSealed(UnsafeByteOperations.unsafeWrap(r.sealed()))
+        .setSealed(UnsafeByteOperations.unsafeWrap(r.encrypted()))
         .build();
   }
 
-  static MessageLite message(Fragmented r) {
+  static MessageLite message(CompactionCandidate r) {
     return FragmentedRow.newBuilder()
         .setNamespace(r.namespace())
         .setInode(r.inode().value())
@@ -90,7 +90,7 @@ final class ChunkRows {
   }
 
   static Row fragmented(FragmentedRow r) {
-    return new Fragmented(
+    return new CompactionCandidate(
         r.getNamespace(),
         new InodeId(r.getInode()),
         r.getArea(),

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.proto.stored.FeedDirectoryRow;
 import io.skerry.proto.stored.FeedEventRow;
 import io.skerry.proto.stored.FeedRow;
@@ -38,7 +38,7 @@ final class FeedRows {
         new Name(r.getName()));
   }
 
-  static MessageLite message(Trashed r) {
+  static MessageLite message(TrashedInode r) {
     return TrashRow.newBuilder()
         .setNamespace(r.namespace())
         .setNumber(r.number())
@@ -52,7 +52,7 @@ final class FeedRows {
   }
 
   static Row trashed(TrashRow r) {
-    return new Trashed(
+    return new TrashedInode(
         r.getNamespace(),
         r.getNumber(),
         new InodeId(r.getInode()),

@@ -2,9 +2,9 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
-import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.stored.FileKeyRow;
@@ -27,7 +27,7 @@ final class KeyRows {
         .build();
   }
 
-  static MessageLite message(FormerKey r) {
+  static MessageLite message(RetiredKey r) {
     return FormerKeyRow.newBuilder()
         .setNamespace(r.namespace())
         .setVersion(r.version())
@@ -35,7 +35,7 @@ final class KeyRows {
         .build();
   }
 
-  static MessageLite message(MasterKeyUse r) {
+  static MessageLite message(ActiveMasterKey r) {
     return MasterKeyRow.newBuilder()
         .setVersion(r.version())
         .setName(r.name())
@@ -53,10 +53,10 @@ final class KeyRows {
   }
 
   static Row former(FormerKeyRow r) {
-    return new FormerKey(r.getNamespace(), r.getVersion(), r.getWrapped().toByteArray());
+    return new RetiredKey(r.getNamespace(), r.getVersion(), r.getWrapped().toByteArray());
   }
 
   static Row master(MasterKeyRow r) {
-    return new MasterKeyUse(r.getVersion(), r.getName(), r.getSinceMillis());
+    return new ActiveMasterKey(r.getVersion(), r.getName(), r.getSinceMillis());
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.LockHoldingRow;
 import io.skerry.proto.stored.LockRow;
@@ -28,7 +28,7 @@ final class LockRows {
         .build();
   }
 
-  static MessageLite message(LockHolding r) {
+  static MessageLite message(LockFence r) {
     return LockHoldingRow.newBuilder()
         .setSession(r.session())
         .setNumber(r.number())
@@ -52,7 +52,7 @@ final class LockRows {
   }
 
   static Row holding(LockHoldingRow r) {
-    return new LockHolding(
+    return new LockFence(
         r.getSession(), r.getNumber(), r.getNamespace(), new InodeId(r.getInode()), r.getLocks());
   }
 }

@@ -6,10 +6,10 @@ import io.skerry.metadata.model.Roles;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.RoleRow;
 import io.skerry.proto.stored.RolesRow;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -41,13 +41,13 @@ final class NamespaceRows {
         .setGid(r.gid())
         .setMode(r.mode())
         .setGroup(r.group())
-        .setCopies(r.policy().copies())
-        .setMinCopies(r.policy().minCopies())
+        .setCopies(r.policy().replicas())
+        .setMinCopies(r.policy().minReplicas())
         .setBlockBytes(r.policy().blockBytes())
         .setChunkBytes(r.policy().chunkBytes())
         .setInlineBytes(r.policy().inlineBytes())
         .setHomeSite(r.homeSite())
-        .addAllSites(r.policy().sites().ofCopies())
+        .addAllSites(r.policy().sites().ofReplicas())
         .setWrappedKey(ByteString.copyFrom(r.wrappedKey()))
         .setKeyVersion(r.keyVersion())
         .setQuotaBytes(r.quota().bytes())
@@ -78,9 +78,9 @@ final class NamespaceRows {
                 ? Optional.empty()
                 : Optional.of(
                     new Namespace.CodingRule(
-                        new Coding(r.getCodingData(), r.getCodingParity()),
+                        new ErasureScheme(r.getCodingData(), r.getCodingParity()),
                         r.getCodingAfterSeconds())),
-            new SiteCopies(r.getSitesList())),
+            new SiteReplicas(r.getSitesList())),
         r.getWrappedKey().toByteArray(),
         r.getKeyVersion(),
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),

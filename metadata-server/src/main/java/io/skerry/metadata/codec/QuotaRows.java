@@ -3,7 +3,7 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Recount;
+import io.skerry.metadata.model.QuotaScan;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.DirectoryQuotaRow;
 import io.skerry.proto.stored.RecountRow;
@@ -27,7 +27,7 @@ final class QuotaRows {
         .build();
   }
 
-  static MessageLite message(Recount r) {
+  static MessageLite message(QuotaScan r) {
     return RecountRow.newBuilder()
         .setNamespace(r.namespace())
         .setDirectory(r.directory().value())
@@ -35,8 +35,8 @@ final class QuotaRows {
         .build();
   }
 
-  static Row recount(RecountRow r) {
-    return new Recount(
+  static Row quotaScan(RecountRow r) {
+    return new QuotaScan(
         r.getNamespace(),
         new InodeId(r.getDirectory()),
         Optional.of(r.getAfter()).filter(name -> !name.isEmpty()).map(Name::new));

@@ -3,20 +3,19 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
-import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
@@ -24,6 +23,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Token;
@@ -74,12 +74,12 @@ import io.skerry.proto.stored.TrashRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ final class RowDecoder {
       case EXTENT -> extent(ExtentRow.parseFrom(body));
       case CHUNK -> ChunkRows.chunk(ChunkRow.parseFrom(body));
       case ALLOCATION -> allocation(AllocationRow.parseFrom(body));
-      case DEBT -> debt(DebtRow.parseFrom(body));
+      case DEBT -> missingReplica(DebtRow.parseFrom(body));
       case GARBAGE -> garbage(GarbageRow.parseFrom(body));
       case FILE_KEY -> KeyRows.fileKey(FileKeyRow.parseFrom(body));
       case SESSION -> session(SessionRow.parseFrom(body));
@@ -115,7 +115,7 @@ final class RowDecoder {
       case EXTENDED_ATTRIBUTE -> extendedAttribute(ExtendedAttributeRow.parseFrom(body));
       case ACL -> acl(AclRow.parseFrom(body));
       case SWEEP -> sweep(SweepRow.parseFrom(body));
-      case DIVERGENCE -> divergence(DivergenceRow.parseFrom(body));
+      case DIVERGENCE -> inconsistency(DivergenceRow.parseFrom(body));
       case PEER -> peer(PeerRow.parseFrom(body));
       case INLINE_BYTES -> ChunkRows.inlineBytes(InlineBytesRow.parseFrom(body));
       case LOCK -> LockRows.lock(LockRow.parseFrom(body));
@@ -124,7 +124,7 @@ final class RowDecoder {
       case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
       case FEED -> FeedRows.batch(FeedRow.parseFrom(body));
-      case RECOUNT -> QuotaRows.recount(RecountRow.parseFrom(body));
+      case RECOUNT -> QuotaRows.quotaScan(RecountRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
       case JOB_PAUSE -> JobRows.pause(JobPauseRow.parseFrom(body));
@@ -210,13 +210,13 @@ final class RowDecoder {
         r.getWriteQuorum());
   }
 
-  private static Row debt(DebtRow r) {
+  private static Row missingReplica(DebtRow r) {
     ChunkId chunk = new ChunkId(r.getHigh(), r.getLow());
-    return new Debt(r.getNode(), r.getPg(), chunk, r.getReplace());
+    return new MissingReplica(r.getNode(), r.getPg(), chunk, r.getReplace());
   }
 
-  private static Row divergence(DivergenceRow r) {
-    return new Divergence(
+  private static Row inconsistency(DivergenceRow r) {
+    return new Inconsistency(
         r.getPg(), r.getNode(), r.getSinceMillis(), r.getDiffers(), r.getKept(), r.getSearches());
   }
 
@@ -249,7 +249,7 @@ final class RowDecoder {
   }
 
   private static Row detached(DetachedRow r) {
-    return new Detached(r.getSequence(), r.getNamespace(), new InodeId(r.getInode()));
+    return new DetachedInode(r.getSequence(), r.getNamespace(), new InodeId(r.getInode()));
   }
 
   private static Row counter(CounterRow r) {
@@ -295,12 +295,12 @@ final class RowDecoder {
         r.getCopies(),
         members,
         r.getStripe(),
-        new SiteCopies(r.getSitesList()),
+        new SiteReplicas(r.getSitesList()),
         r.getStripeSitesCount() == 0
             ? Optional.empty()
-            : BoundCoding.of(
-                new Coding(r.getStripeData(), r.getStripeParity()),
-                new SiteCopies(r.getStripeSitesList())),
+            : SiteErasureCoding.of(
+                new ErasureScheme(r.getStripeData(), r.getStripeParity()),
+                new SiteReplicas(r.getStripeSitesList())),
         r.getClosed());
   }
 

@@ -5,47 +5,47 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupHolds;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MasterKeyUse;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Recount;
+import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.stored.AclEntryRow;
@@ -83,29 +83,29 @@ final class RowEncoder {
       case Acl r -> acl(r);
       case Allocation r -> allocation(r);
       case Backup r -> BackupRows.message(r);
-      case BackupHolds r -> BackupRows.message(r);
+      case BackupPins r -> BackupRows.message(r);
       case Chunk r -> ChunkRows.message(r);
       case ClusterIdentity r -> cluster(r);
       case Counter r -> counter(r);
-      case Debt r -> debt(r);
-      case Divergence r -> divergence(r);
+      case MissingReplica r -> missingReplica(r);
+      case Inconsistency r -> inconsistency(r);
       case Dentry r -> dentry(r);
-      case Detached r -> detached(r);
+      case DetachedInode r -> detached(r);
       case ExtendedAttribute r -> extendedAttribute(r);
       case Extent r -> extent(r);
       case FeedBatch r -> FeedRows.message(r);
       case FileKey r -> KeyRows.message(r);
-      case FormerKey r -> KeyRows.message(r);
-      case Fragmented r -> ChunkRows.message(r);
+      case RetiredKey r -> KeyRows.message(r);
+      case CompactionCandidate r -> ChunkRows.message(r);
       case Garbage r -> garbage(r);
-      case HeldChunk r -> BackupRows.message(r);
+      case RetainedChunk r -> BackupRows.message(r);
       case InlineBytes r -> ChunkRows.message(r);
       case Inode r -> inode(r);
       case LinkName r -> FeedRows.message(r);
       case Lock r -> LockRows.message(r);
-      case LockHolding r -> LockRows.message(r);
+      case LockFence r -> LockRows.message(r);
       case MapVersion r -> MapVersionRow.newBuilder().setVersion(r.version()).build();
-      case MasterKeyUse r -> KeyRows.message(r);
+      case ActiveMasterKey r -> KeyRows.message(r);
       case Namespace r -> NamespaceRows.encode(r);
       case Node r -> node(r);
       case OutcomeRecord r -> outcome(r);
@@ -116,11 +116,11 @@ final class RowEncoder {
       case Session r -> session(r);
       case Sweep r -> sweep(r);
       case Token r -> TokenRows.message(r);
-      case Recount r -> QuotaRows.message(r);
+      case QuotaScan r -> QuotaRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
       case JobPause r -> JobRows.message(r);
-      case Trashed r -> FeedRows.message(r);
+      case TrashedInode r -> FeedRows.message(r);
       case User r -> UserRows.message(r);
       case UserGroup r -> UserGroupRow.newBuilder().setName(r.name()).setGid(r.gid()).build();
     };
@@ -178,7 +178,7 @@ final class RowEncoder {
         .build();
   }
 
-  private static MessageLite debt(Debt r) {
+  private static MessageLite missingReplica(MissingReplica r) {
     return DebtRow.newBuilder()
         .setPg(r.pg())
         .setNode(r.node())
@@ -188,7 +188,7 @@ final class RowEncoder {
         .build();
   }
 
-  private static MessageLite divergence(Divergence r) {
+  private static MessageLite inconsistency(Inconsistency r) {
     return DivergenceRow.newBuilder()
         .setPg(r.pg())
         .setNode(r.node())
@@ -209,7 +209,7 @@ final class RowEncoder {
         .build();
   }
 
-  private static MessageLite detached(Detached r) {
+  private static MessageLite detached(DetachedInode r) {
     return DetachedRow.newBuilder()
         .setSequence(r.sequence())
         .setNamespace(r.namespace())
@@ -304,12 +304,12 @@ final class RowEncoder {
 
   private static MessageLite placementGroup(PlacementGroup r) {
     PlacementGroupRow.Builder row =
-        PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.copies());
-    row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().ofCopies());
+        PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.replicas());
+    row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().ofReplicas());
     r.bound()
         .ifPresent(
             bound ->
-                row.addAllStripeSites(bound.sites().ofCopies())
+                row.addAllStripeSites(bound.sites().ofReplicas())
                     .setStripeData(bound.coding().data())
                     .setStripeParity(bound.coding().parity()));
     for (PlacementGroup.Member member : r.members()) {

@@ -2,20 +2,20 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.SealedLayout;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,39 +24,40 @@ final class ContentChecks {
   private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
 
-  private final Sight sight;
-  private final Ledger ledger;
+  private final FsckContext sight;
+  private final CountReconciler ledger;
   private Optional<Extent> extent = Optional.empty();
 
-  ContentChecks(Sight sight, Ledger ledger) {
+  ContentChecks(FsckContext sight, CountReconciler ledger) {
     this.sight = sight;
     this.ledger = ledger;
   }
 
-  List<Pass<?>> passes() {
+  List<TableScan<?>> passes() {
     return List.of(
-        new Pass<Extent>(RowRange.all(Table.EXTENT, ALL), this::extent, this::endExtents),
-        new Pass<Chunk>(Chunk.all(), this::chunk),
-        new Pass<InlineBytes>(
+        new TableScan<Extent>(RowRange.all(Table.EXTENT, ALL), this::extent, this::endExtents),
+        new TableScan<Chunk>(Chunk.all(), this::chunk),
+        new TableScan<InlineBytes>(
             RowRange.all(Table.INLINE_BYTES, ALL), LARGE_ROWS, this::inline, () -> {}),
-        new Pass<HeldChunk>(
-            HeldChunk.all(), row -> ledger.says(Count.HELD_CHUNK.of(row.chunk()), 1)),
-        new Pass<FileKey>(RowRange.all(Table.FILE_KEY, ALL), this::key),
-        new Pass<Allocation>(Allocation.all(), this::allocation),
-        new Pass<Debt>(Debt.all(), this::debt));
+        new TableScan<RetainedChunk>(
+            RetainedChunk.all(), row -> ledger.says(CheckedCount.HELD_CHUNK.of(row.chunk()), 1)),
+        new TableScan<FileKey>(RowRange.all(Table.FILE_KEY, ALL), this::key),
+        new TableScan<Allocation>(Allocation.all(), this::allocation),
+        new TableScan<MissingReplica>(MissingReplica.all(), this::missingReplica));
   }
 
   private void extent(Extent row) {
-    ledger.found(Count.LIVE_BYTES.of(row.chunk()), row.length());
-    ledger.found(Count.BYTES.of(row.namespace(), 0), row.length());
+    ledger.found(CheckedCount.LIVE_BYTES.of(row.chunk()), row.length());
+    ledger.found(CheckedCount.BYTES.of(row.namespace(), 0), row.length());
     Optional<Inode> file =
         sight.inode(row.namespace(), row.inode()).filter(inode -> inode.type() == FileType.REGULAR);
-    String about = Sight.number(row.namespace(), row.inode());
+    String about = FsckContext.number(row.namespace(), row.inode());
     sight.require(file.isPresent(), about, "has extents and is no file");
     file.ifPresent(
         inode -> {
           long quota = inode.extras().quota();
-          ledger.found(Count.QUOTA_BYTES.of(row.namespace(), quota), quota == 0 ? 0 : row.length());
+          ledger.found(
+              CheckedCount.QUOTA_BYTES.of(row.namespace(), quota), quota == 0 ? 0 : row.length());
           boolean overlaps =
               extent
                   .filter(last -> last.namespace() == row.namespace())
@@ -94,8 +95,8 @@ final class ContentChecks {
   private void chunk(Chunk row) {
     String about = "chunk " + row.id();
     if (row.inline()) {
-      ledger.found(Count.INLINE_BYTES.of(0, 0), row.length());
-      ledger.found(Count.INLINE_CHUNK.of(row.id()), 1);
+      ledger.found(CheckedCount.INLINE_BYTES.of(0, 0), row.length());
+      ledger.found(CheckedCount.INLINE_CHUNK.of(row.id()), 1);
       sight.require(row.liveBytes() > 0, about, "is kept here and nothing refers to it");
     } else {
       sight.require(
@@ -104,7 +105,7 @@ final class ContentChecks {
           "is in placement group " + row.pg() + ", which is not there");
     }
     sight.require(
-        row.coded().stream().flatMap(it -> it.fragments().stream()).allMatch(id -> part(id, row)),
+        row.coded().stream().flatMap(it -> it.shards().stream()).allMatch(id -> part(id, row)),
         about,
         "has lost a fragment");
     if (row.partOf().isPresent()) {
@@ -113,44 +114,44 @@ final class ContentChecks {
               .state()
               .get(Chunk.key(row.partOf().get()))
               .flatMap(Chunk::coded)
-              .filter(whole -> whole.fragments().contains(row.id()))
+              .filter(whole -> whole.shards().contains(row.id()))
               .isPresent(),
           about,
           "is a fragment of no chunk");
       return;
     }
-    ledger.says(Count.LIVE_BYTES.of(row.id()), row.liveBytes());
+    ledger.says(CheckedCount.LIVE_BYTES.of(row.id()), row.liveBytes());
     if (row.liveBytes() > 0) {
       long coded = row.coded().isPresent() ? row.length() : 0;
-      ledger.found(Count.CODED_BYTES.of(row.namespace(), 0), coded);
-      ledger.found(Count.KEY_CHUNKS.of(row.namespace(), row.fileKey()), 1);
+      ledger.found(CheckedCount.CODED_BYTES.of(row.namespace(), 0), coded);
+      ledger.found(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.fileKey()), 1);
     } else if (!row.inline()) {
-      ledger.found(Count.HELD_CHUNK.of(row.id()), 1);
-      ledger.found(Count.HELD_BYTES.of(0, 0), row.length());
+      ledger.found(CheckedCount.HELD_CHUNK.of(row.id()), 1);
+      ledger.found(CheckedCount.HELD_BYTES.of(0, 0), row.length());
     }
   }
 
-  private boolean part(ChunkId fragment, Chunk of) {
+  private boolean part(ChunkId shard, Chunk of) {
     return sight
         .state()
-        .get(Chunk.key(fragment))
+        .get(Chunk.key(shard))
         .flatMap(Chunk::partOf)
         .filter(of.id()::equals)
         .isPresent();
   }
 
   private void inline(InlineBytes row) {
-    ledger.says(Count.INLINE_CHUNK.of(row.chunk()), 1);
+    ledger.says(CheckedCount.INLINE_CHUNK.of(row.chunk()), 1);
     Optional<Chunk> chunk = sight.state().get(Chunk.key(row.chunk())).filter(Chunk::inline);
     sight.require(
-        chunk.filter(it -> it.checksum() == SealedLayout.checksum(row.sealed())).isPresent(),
+        chunk.filter(it -> it.checksum() == BlockLayout.checksum(row.encrypted())).isPresent(),
         "chunk " + row.chunk(),
         "has bytes here that are damaged or of no file");
   }
 
   private void key(FileKey row) {
-    ledger.says(Count.KEY_CHUNKS.of(row.namespace(), row.id()), row.chunks());
-    ledger.says(Count.KEY_FILES.of(row.namespace(), row.id()), row.fileLives() ? 1 : 0);
+    ledger.says(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.id()), row.chunks());
+    ledger.says(CheckedCount.KEY_FILES.of(row.namespace(), row.id()), row.fileLives() ? 1 : 0);
     sight.require(
         row.chunks() > 0 || row.fileLives(),
         "file key " + row.id() + " of namespace " + row.namespace(),
@@ -168,11 +169,11 @@ final class ContentChecks {
 
   private void allocation(Allocation row) {
     if (row.isFileKey()) {
-      ledger.found(Count.KEY_FILES.of(row.namespace(), row.chunk().low()), 1);
+      ledger.found(CheckedCount.KEY_FILES.of(row.namespace(), row.chunk().low()), 1);
     }
   }
 
-  private void debt(Debt row) {
+  private void missingReplica(MissingReplica row) {
     // Those of a removed node go bit by bit, and nothing adds to them.
     boolean leaving =
         sight

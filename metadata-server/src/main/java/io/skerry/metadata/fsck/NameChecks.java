@@ -3,14 +3,14 @@ package io.skerry.metadata.fsck;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
@@ -25,9 +25,9 @@ final class NameChecks {
 
   /// What an attribute counts for besides its name and value.
 
-  private final Sight sight;
+  private final FsckContext sight;
 
-  private final Ledger ledger;
+  private final CountReconciler ledger;
 
   /// The directory whose entries come now, how many they were, and how many of them directories.
   private Optional<Dentry> entry = Optional.empty();
@@ -40,48 +40,50 @@ final class NameChecks {
 
   private long attributeBytes;
 
-  NameChecks(Sight sight, Ledger ledger) {
+  NameChecks(FsckContext sight, CountReconciler ledger) {
     this.sight = sight;
     this.ledger = ledger;
   }
 
-  List<Pass<?>> passes() {
+  List<TableScan<?>> passes() {
     return List.of(
-        new Pass<Inode>(RowRange.all(Table.INODE, ALL), this::inode),
-        new Pass<Dentry>(RowRange.all(Table.DENTRY, ALL), this::entry, this::endDirectory),
-        new Pass<LinkName>(RowRange.all(Table.LINK_NAME, ALL), this::name),
-        new Pass<Detached>(
-            Detached.all(),
-            row -> ledger.says(Count.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
-        new Pass<Trashed>(
+        new TableScan<Inode>(RowRange.all(Table.INODE, ALL), this::inode),
+        new TableScan<Dentry>(RowRange.all(Table.DENTRY, ALL), this::entry, this::endDirectory),
+        new TableScan<LinkName>(RowRange.all(Table.LINK_NAME, ALL), this::name),
+        new TableScan<DetachedInode>(
+            DetachedInode.all(),
+            row -> ledger.says(CheckedCount.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
+        new TableScan<TrashedInode>(
             RowRange.all(Table.TRASH, ALL),
-            row -> ledger.says(Count.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
-        new Pass<ExtendedAttribute>(
+            row -> ledger.says(CheckedCount.NAMELESS.of(row.namespace(), row.inode().value()), 1)),
+        new TableScan<ExtendedAttribute>(
             RowRange.all(Table.EXTENDED_ATTRIBUTE, ALL),
             LARGE_ROWS,
             this::attribute,
             this::endAttributes),
-        new Pass<Acl>(
+        new TableScan<Acl>(
             RowRange.all(Table.ACL, ALL),
-            row -> ledger.says(Count.ACL_USES.of(row.namespace(), row.id()), row.uses())),
-        new Pass<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA, ALL), this::quota),
-        new Pass<Counter>(RowRange.all(Table.COUNTER, ALL), this::counter));
+            row -> ledger.says(CheckedCount.ACL_USES.of(row.namespace(), row.id()), row.uses())),
+        new TableScan<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA, ALL), this::quota),
+        new TableScan<Counter>(RowRange.all(Table.COUNTER, ALL), this::counter));
   }
 
   private void inode(Inode inode) {
     int namespace = inode.namespace();
-    ledger.found(Count.INODES.of(namespace, 0), 1);
+    ledger.found(CheckedCount.INODES.of(namespace, 0), 1);
     ledger.found(
-        Count.QUOTA_INODES.of(namespace, inode.extras().quota()), used(inode.extras().quota()));
-    ledger.found(Count.ACL_USES.of(namespace, inode.extras().acl()), used(inode.extras().acl()));
+        CheckedCount.QUOTA_INODES.of(namespace, inode.extras().quota()),
+        used(inode.extras().quota()));
     ledger.found(
-        Count.ACL_USES.of(namespace, inode.extras().defaultAcl()),
+        CheckedCount.ACL_USES.of(namespace, inode.extras().acl()), used(inode.extras().acl()));
+    ledger.found(
+        CheckedCount.ACL_USES.of(namespace, inode.extras().defaultAcl()),
         used(inode.extras().defaultAcl()));
     if (inode.fileKey() != 0) {
-      ledger.found(Count.KEY_FILES.of(namespace, inode.fileKey()), 1);
+      ledger.found(CheckedCount.KEY_FILES.of(namespace, inode.fileKey()), 1);
     }
     if (inode.links() == 0) {
-      ledger.found(Count.NAMELESS.of(namespace, inode.id().value()), 1);
+      ledger.found(CheckedCount.NAMELESS.of(namespace, inode.id().value()), 1);
     } else if (!inode.id().equals(InodeId.ROOT)) {
       sight.require(named(inode), inode, "has no entry under the name that it knows");
     }
@@ -109,11 +111,11 @@ final class NameChecks {
   /// It has what the inodes say that name it, and what further ones below it have.
   private void quota(DirectoryQuota row) {
     int namespace = row.namespace();
-    ledger.says(Count.QUOTA_INODES.of(namespace, row.directory().value()), row.inodes());
-    ledger.says(Count.QUOTA_BYTES.of(namespace, row.directory().value()), row.bytes());
+    ledger.says(CheckedCount.QUOTA_INODES.of(namespace, row.directory().value()), row.inodes());
+    ledger.says(CheckedCount.QUOTA_BYTES.of(namespace, row.directory().value()), row.bytes());
     if (row.outer() != 0) {
-      ledger.found(Count.QUOTA_INODES.of(namespace, row.outer()), row.inodes());
-      ledger.found(Count.QUOTA_BYTES.of(namespace, row.outer()), row.bytes());
+      ledger.found(CheckedCount.QUOTA_INODES.of(namespace, row.outer()), row.inodes());
+      ledger.found(CheckedCount.QUOTA_BYTES.of(namespace, row.outer()), row.bytes());
     }
   }
 
@@ -148,7 +150,10 @@ final class NameChecks {
     directories += row.type() == FileType.DIRECTORY ? 1 : 0;
     Optional<Inode> child = sight.inode(row.namespace(), row.child());
     String about =
-        "entry \"" + row.name().value() + "\" in " + Sight.number(row.namespace(), row.parent());
+        "entry \""
+            + row.name().value()
+            + "\" in "
+            + FsckContext.number(row.namespace(), row.parent());
     sight.require(child.isPresent(), about, "names inode " + row.child() + ", which is not there");
     child.ifPresent(
         inode -> {
@@ -167,7 +172,7 @@ final class NameChecks {
     entry.ifPresent(
         last -> {
           Optional<Inode> parent = sight.inode(last.namespace(), last.parent());
-          String about = Sight.number(last.namespace(), last.parent());
+          String about = FsckContext.number(last.namespace(), last.parent());
           sight.require(
               parent.filter(Inode::directory).isPresent(),
               about,
@@ -200,7 +205,7 @@ final class NameChecks {
         sight.inode(row.namespace(), row.inode()).filter(inode -> inode.links() > 1).isPresent();
     sight.require(
         there.isPresent() && counted,
-        Sight.number(row.namespace(), row.inode()),
+        FsckContext.number(row.namespace(), row.inode()),
         "has a name \"" + row.name().value() + "\" left over");
   }
 
@@ -222,7 +227,7 @@ final class NameChecks {
           Optional<Inode> inode = sight.inode(last.namespace(), last.inode());
           sight.require(
               inode.filter(it -> it.extras().attributeBytes() == attributeBytes).isPresent(),
-              Sight.number(last.namespace(), last.inode()),
+              FsckContext.number(last.namespace(), last.inode()),
               "does not count its extended attributes right, or is not there");
         });
     attribute = Optional.empty();
@@ -231,11 +236,11 @@ final class NameChecks {
 
   private void counter(Counter row) {
     switch (row.kind()) {
-      case INODES_LIVE -> ledger.says(Count.INODES.of(row.scope(), 0), row.last());
-      case BYTES_LIVE -> ledger.says(Count.BYTES.of(row.scope(), 0), row.last());
-      case CODED_BYTES -> ledger.says(Count.CODED_BYTES.of(row.scope(), 0), row.last());
-      case INLINE_BYTES -> ledger.says(Count.INLINE_BYTES.of(0, 0), row.last());
-      case HELD_BYTES -> ledger.says(Count.HELD_BYTES.of(0, 0), row.last());
+      case INODES_LIVE -> ledger.says(CheckedCount.INODES.of(row.scope(), 0), row.last());
+      case BYTES_LIVE -> ledger.says(CheckedCount.BYTES.of(row.scope(), 0), row.last());
+      case CODED_BYTES -> ledger.says(CheckedCount.CODED_BYTES.of(row.scope(), 0), row.last());
+      case INLINE_BYTES -> ledger.says(CheckedCount.INLINE_BYTES.of(0, 0), row.last());
+      case HELD_BYTES -> ledger.says(CheckedCount.HELD_BYTES.of(0, 0), row.last());
       default -> {
         // numbers that were given out
       }

@@ -2,11 +2,11 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.types.Role;
@@ -17,22 +17,22 @@ import java.util.TreeSet;
 /// Group 0: what a row names is there, and no number will be given a second time. Nodes, placement
 /// groups, namespaces and groups of users keep their rows for ever, removed and erased ones, too.
 final class RootChecks {
-  private final Sight sight;
+  private final FsckContext sight;
   private final Set<Integer> gids = new TreeSet<>();
 
-  RootChecks(Sight sight) {
+  RootChecks(FsckContext sight) {
     this.sight = sight;
   }
 
-  List<Pass<?>> passes() {
+  List<TableScan<?>> passes() {
     return List.of(
-        new Pass<Node>(
+        new TableScan<Node>(
             Node.all(), row -> counted(Counter.Kind.NODE, row.id(), "node " + row.name())),
-        new Pass<PlacementGroup>(PlacementGroup.all(), this::placementGroup),
-        new Pass<Namespace>(Namespace.all(), this::namespace),
-        new Pass<FormerKey>(FormerKey.all(), this::formerKey),
-        new Pass<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
-        new Pass<User>(User.all(), this::user));
+        new TableScan<PlacementGroup>(PlacementGroup.all(), this::placementGroup),
+        new TableScan<Namespace>(Namespace.all(), this::namespace),
+        new TableScan<RetiredKey>(RetiredKey.all(), this::formerKey),
+        new TableScan<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
+        new TableScan<User>(User.all(), this::user));
   }
 
   private void counted(Counter.Kind kind, int number, String about) {
@@ -72,7 +72,7 @@ final class RootChecks {
         "is in metadata group " + row.group() + ", which is not there");
   }
 
-  private void formerKey(FormerKey row) {
+  private void formerKey(RetiredKey row) {
     sight.require(
         sight.state().get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),

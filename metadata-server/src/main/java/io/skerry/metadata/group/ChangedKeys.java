@@ -15,7 +15,7 @@ import java.util.Set;
 /// Whoever begins to follow is told of everything behind {@link #since}. With too many that nobody
 /// has taken it stops: who follows must begin anew.
 public final class ChangedKeys {
-  private static final int KEYS_MAX = 65_536;
+  private static final int MAX_KEYS = 65_536;
   private static final Set<Table> TABLES = EnumSet.of(Table.CHUNK, Table.GARBAGE, Table.ALLOCATION);
 
   private final Deque<Changed> keys = new ArrayDeque<>();
@@ -36,7 +36,7 @@ public final class ChangedKeys {
         keys.add(new Changed(index, new RowKey<>(change.table(), change.key())));
       }
     }
-    if (keys.size() > KEYS_MAX) {
+    if (keys.size() > MAX_KEYS) {
       end();
     }
   }

@@ -10,7 +10,7 @@ import java.util.function.Function;
 public final class PerGroup<T> {
   private final Map<Integer, T> parts = new ConcurrentHashMap<>();
 
-  public PerGroup(Groups groups, Function<GroupReplica, T> maker) {
+  public PerGroup(LocalGroups groups, Function<GroupReplica, T> maker) {
     groups.prepare(replica -> parts.put(replica.group(), maker.apply(replica)));
   }
 

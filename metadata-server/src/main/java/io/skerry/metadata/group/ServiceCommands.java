@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 /// Submits commands of the service itself and waits for them, not for ever.
 public final class ServiceCommands {
-  private static final long PATIENCE_MILLIS = 5_000;
+  private static final long TIMEOUT_MILLIS = 5_000;
 
   private ServiceCommands() {}
 
@@ -23,7 +23,7 @@ public final class ServiceCommands {
       throws InterruptedException, ExecutionException, TimeoutException {
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     Outcome outcome =
-        replica.submit(submission).get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).outcome();
+        replica.submit(submission).get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).outcome();
     return switch (outcome) {
       case Outcome.Done done -> done;
       case Outcome.Rejected rejected ->

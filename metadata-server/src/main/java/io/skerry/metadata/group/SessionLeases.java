@@ -3,7 +3,7 @@ package io.skerry.metadata.group;
 import static java.util.stream.Collectors.toConcurrentMap;
 
 import io.skerry.metadata.model.Session;
-import io.skerry.metadata.raft.RunningTime;
+import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
@@ -26,10 +26,10 @@ public final class SessionLeases {
   /// Between two readings of all rows, for each of them: reading one takes some microseconds.
   private static final long PAUSE_NANOS = 10_000_000;
 
-  private static final int PAUSE_LEASES_MAX = 5;
+  private static final int MAX_PAUSE_LEASES = 5;
 
   /// Of one principal in one group: five times what the design plans for all.
-  static final int SESSIONS_MAX = 50_000;
+  static final int MAX_SESSIONS = 50_000;
 
   private final Duration lease;
   private final LongSupplier nanoClock;
@@ -52,8 +52,8 @@ public final class SessionLeases {
     ENDING
   }
 
-  /// @param patienceNanos for how long its client's calls wait
-  private record Heard(long nanos, State state, long patienceNanos) {
+  /// @param timeoutNanos for how long its client's calls wait
+  private record Heard(long nanos, State state, long timeoutNanos) {
     Heard(long nanos, State state) {
       this(nanos, state, 0);
     }
@@ -70,12 +70,12 @@ public final class SessionLeases {
   }
 
   /// Those of every group of this server.
-  public static PerGroup<SessionLeases> of(Groups groups, int leaseMillis) {
+  public static PerGroup<SessionLeases> of(LocalGroups groups, int leaseMillis) {
     return new PerGroup<>(
         groups,
         replica -> {
           SessionLeases leases =
-              new SessionLeases(Duration.ofMillis(leaseMillis), RunningTime::nanos);
+              new SessionLeases(Duration.ofMillis(leaseMillis), PauseAwareClock::nanos);
           replica.onFollowing(leases.heard::clear);
           return leases;
         });
@@ -97,7 +97,7 @@ public final class SessionLeases {
 
   /// Counts a session that is about to be opened; false if its owner has too many.
   public boolean admit(String principal) {
-    return opened.merge(principal, 1, Integer::sum) <= SESSIONS_MAX;
+    return opened.merge(principal, 1, Integer::sum) <= MAX_SESSIONS;
   }
 
   /// The session's client has been heard of.
@@ -118,14 +118,14 @@ public final class SessionLeases {
         heard.merge(
             session,
             now,
-            (old, _) -> old.closed() ? old : new Heard(now.nanos(), state, old.patienceNanos()));
+            (old, _) -> old.closed() ? old : new Heard(now.nanos(), state, old.timeoutNanos()));
     return noted.state() == state && noted.nanos() == now.nanos();
   }
 
   /// While it has no locks, a session that was just renewed outlasts its lease by as long as its
   /// client waits for an answer, up to the length of a rest (ADR 0131).
-  public void bearWith(long session, Duration patience) {
-    long nanos = Math.clamp(patience.toNanos(), 0, (RESTING_LEASES - 1) * lease.toNanos());
+  public void bearWith(long session, Duration timeout) {
+    long nanos = Math.clamp(timeout.toNanos(), 0, (RESTING_LEASES - 1) * lease.toNanos());
     heard.computeIfPresent(session, (_, old) -> new Heard(old.nanos(), old.state(), nanos));
   }
 
@@ -148,7 +148,7 @@ public final class SessionLeases {
 
   private boolean over(Session session, Heard last, long now) {
     boolean patient = last.state() == State.AWAKE && mayRest(session);
-    return ranOut(last, patient ? now - last.patienceNanos() : now);
+    return ranOut(last, patient ? now - last.timeoutNanos() : now);
   }
 
   private boolean ranOut(Heard last, long now) {
@@ -189,7 +189,7 @@ public final class SessionLeases {
   /// command may have overtaken the renewal, or its own renewal may be yet to come.
   private void compare(List<Session> sessions, long now) {
     nextLookNanos =
-        now + Math.min(PAUSE_NANOS * sessions.size(), PAUSE_LEASES_MAX * lease.toNanos());
+        now + Math.min(PAUSE_NANOS * sessions.size(), MAX_PAUSE_LEASES * lease.toNanos());
     sessions.forEach(session -> seen(session, now));
     opened =
         sessions.stream()

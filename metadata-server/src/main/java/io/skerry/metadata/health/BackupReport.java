@@ -1,6 +1,6 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
@@ -28,7 +28,7 @@ public final class BackupReport {
   }
 
   /// What is held back by which backup; empty if nothing is.
-  static Optional<String> held(RootRows rows, List<GroupReplica> data) {
+  static Optional<String> held(RootGroupSnapshot rows, List<GroupReplica> data) {
     long bytes = heldBytes(data);
     if (bytes == 0 || rows.backups().isEmpty()) {
       return Optional.empty();
@@ -54,7 +54,7 @@ public final class BackupReport {
   }
 
   /// What a person must do after a restore.
-  static Optional<HealthProblem> restored(RootRows rows) {
+  static Optional<HealthProblem> restored(RootGroupSnapshot rows) {
     return rows.cluster()
         .filter(cluster -> cluster.older() == ClusterIdentity.Older.KEPT)
         .map(

@@ -1,8 +1,8 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Fragmented;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
@@ -14,7 +14,7 @@ import java.util.Optional;
 /// How many areas of files wait for workers, in words.
 public final class CompactionReport {
   /// Areas are counted up to here.
-  private static final int COUNTED_MAX = 10_000;
+  private static final int MAX_COUNTED = 10_000;
 
   /// Without a worker it matters from so many areas on ...
   private static final int AREAS_NOTABLE = 64;
@@ -22,21 +22,21 @@ public final class CompactionReport {
   /// ... or when so many extents have come to one.
   private static final int PIECES_NOTABLE = 5_000;
 
-  private final List<Fragmented> areas;
+  private final List<CompactionCandidate> areas;
 
-  private CompactionReport(List<Fragmented> areas) {
+  private CompactionReport(List<CompactionCandidate> areas) {
     this.areas = areas;
   }
 
   static CompactionReport of(List<GroupReplica> data) {
-    List<Fragmented> areas = new ArrayList<>();
+    List<CompactionCandidate> areas = new ArrayList<>();
     data.forEach(replica -> areas.addAll(waiting(replica)));
     return new CompactionReport(areas);
   }
 
-  private static List<Fragmented> waiting(GroupReplica replica) {
+  private static List<CompactionCandidate> waiting(GroupReplica replica) {
     try (View view = replica.appliedView()) {
-      return view.scan(Fragmented.all(), COUNTED_MAX);
+      return view.scan(CompactionCandidate.all(), MAX_COUNTED);
     }
   }
 
@@ -55,7 +55,7 @@ public final class CompactionReport {
   }
 
   /// That nobody compacts files, once it matters.
-  Optional<HealthProblem> problem(RootRows rows) {
+  Optional<HealthProblem> problem(RootGroupSnapshot rows) {
     boolean worker = rows.nodes().stream().anyMatch(CompactionReport::works);
     boolean notable =
         areas.size() >= AREAS_NOTABLE

@@ -1,22 +1,22 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.NodeLedger;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,16 +30,16 @@ public final class HealthCheck {
   private static final int LOW_SPACE_PARTS = 20;
 
   /// Debts are counted up to here.
-  private static final int DEBTS_COUNTED_MAX = 100_000;
+  private static final int MAX_MISSING_REPLICAS_COUNTED = 100_000;
 
-  private final Groups groups;
-  private final RootDirectory directory;
-  private final NodeLedger ledger;
+  private final LocalGroups groups;
+  private final RootGroupCache directory;
+  private final HeartbeatTracker ledger;
   private final InstantSource clock;
   private final RepairProgress progress = new RepairProgress();
 
   public HealthCheck(
-      Groups groups, RootDirectory directory, NodeLedger ledger, InstantSource clock) {
+      LocalGroups groups, RootGroupCache directory, HeartbeatTracker ledger, InstantSource clock) {
     this.groups = groups;
     this.directory = directory;
     this.ledger = ledger;
@@ -58,16 +58,16 @@ public final class HealthCheck {
 
   /// The whole.
   ///
-  /// @param debts copies still to be made
-  /// @param divergent pairs of a placement group and a storage node that differ
+  /// @param missingReplicas copies still to be made
+  /// @param inconsistent pairs of a placement group and a storage node that differ
   /// @param activities what the cluster does although nothing is wrong, a line each
   /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
   ///   status
   public record Report(
       Status status,
       List<HealthProblem> problems,
-      long debts,
-      long divergent,
+      long missingReplicas,
+      long inconsistent,
       List<String> activities,
       List<String> warnings) {
     public Report {
@@ -79,11 +79,11 @@ public final class HealthCheck {
 
   /// Notes how far repair is; now and then, by one thread.
   public void measure() {
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     List<PlacementGroup> all = groups.root().leading() ? rows.placementGroups() : List.of();
     RepairBacklog backlog = new RepairBacklog(all, new RepairReport(groups, rows, ledger)::sound);
     if (backlog.filling()) {
-      progress.note(RepairFacts.of(groups.data(), backlog::copies), System.nanoTime());
+      progress.note(RepairState.of(groups.data(), backlog::replicas), System.nanoTime());
     } else {
       progress.rest();
     }
@@ -91,7 +91,7 @@ public final class HealthCheck {
 
   /// Looks at everything now.
   public Report report() {
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     List<HealthProblem> problems = new ArrayList<>();
     List<Node> storage = rows.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
     new PeerHealth(groups, ledger).addProblems(rows, problems);
@@ -101,11 +101,11 @@ public final class HealthCheck {
     RepairReport repair = new RepairReport(groups, rows, ledger);
     storage.forEach(node -> addNodeProblems(node, repair, problems));
     problems.addAll(repair.groupProblems());
-    long divergent = addDivergences(rows, problems);
+    long inconsistent = addInconsistencies(rows, problems);
     addWorkerProblems(rows, problems);
     CompactionReport compaction = CompactionReport.of(groups.data());
     compaction.problem(rows).ifPresent(problems::add);
-    problems.addAll(new CodingReport(rows).problems());
+    problems.addAll(new ErasureCodingReport(rows).problems());
     BackupReport.restored(rows).ifPresent(problems::add);
     Optional<String> held = BackupReport.held(rows, groups.data());
     held.filter(it -> storage.stream().anyMatch(this::low))
@@ -114,25 +114,29 @@ public final class HealthCheck {
     PauseReport pauses = PauseReport.of(directory);
     problems.addAll(pauses.problems());
     boolean writable = addPlacementProblems(rows, storage, problems) && led;
-    List<Debt> debts = debts();
-    addLacking(debts.stream().filter(debt -> !repair.moves(debt)).count(), problems);
+    List<MissingReplica> missingReplicas = missingReplicas();
+    addLacking(
+        missingReplicas.stream().filter(missingReplica -> !repair.moves(missingReplica)).count(),
+        problems);
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
     writable &= !ServerHealth.allFull(ledger.voters()) && !repair.anyOutOfReach();
     return new Report(
         writable ? status : Status.FAILED,
         problems,
-        debts.size(),
-        divergent,
+        missingReplicas.size(),
+        inconsistent,
         Stream.of(
                 pauses.activities().stream(),
                 progress.words().filter(it -> !problems.isEmpty()).stream(),
                 repair.movement().stream(),
                 repair.awaited().stream(),
                 RepairReport.crowding(rows).stream(),
-                new CodingReport(rows).activities().stream(),
+                new ErasureCodingReport(rows).activities().stream(),
                 held.stream(),
                 compaction.activity().stream(),
-                NamespaceWork.of(rows, groups.data(), clock.instant()).activities().stream(),
+                NamespaceActivityReport.of(rows, groups.data(), clock.instant())
+                    .activities()
+                    .stream(),
                 rows.unreported().stream().map(HealthCheck::unreported).distinct(),
                 NamespaceKeys.activities(rows, groups).stream())
             .flatMap(lines -> lines)
@@ -140,20 +144,20 @@ public final class HealthCheck {
         warnings(rows));
   }
 
-  private List<String> warnings(RootRows rows) {
+  private List<String> warnings(RootGroupSnapshot rows) {
     List<String> warnings = new ArrayList<>();
     if (groups.root().members().size() == 1) {
       warnings.add("metadata has one replica; add two metadata servers to survive the loss of one");
     }
     for (var namespace : rows.namespaces()) {
-      if (namespace.policy().copies() == 1) {
+      if (namespace.policy().replicas() == 1) {
         warnings.add(
             "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
                 .formatted(
                     namespace.name(),
                     namespace.name(),
                     namespace.policy().sites().anywhere() ? "replicas=3" : "sites=SITE=N,..."));
-      } else if (namespace.policy().minCopies() == 1) {
+      } else if (namespace.policy().minReplicas() == 1) {
         warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
       }
     }
@@ -176,9 +180,10 @@ public final class HealthCheck {
         .formatted(token.role().word(), token.name(), token.name());
   }
 
-  private long addDivergences(RootRows rows, List<HealthProblem> problems) {
-    return RepairFacts.of(
-        groups.data(), facts -> new DivergenceReport(facts.groups(), rows).addProblems(problems));
+  private long addInconsistencies(RootGroupSnapshot rows, List<HealthProblem> problems) {
+    return RepairState.of(
+        groups.data(),
+        facts -> new InconsistencyReport(facts.groups(), rows).addProblems(problems));
   }
 
   /// Whether every group has a leader. Group 0 has: its leader is the one that looks.
@@ -207,7 +212,7 @@ public final class HealthCheck {
     return !replica.leading() && 2 * down >= Math.max(1, members.size());
   }
 
-  private void addWorkerProblems(RootRows rows, List<HealthProblem> problems) {
+  private void addWorkerProblems(RootGroupSnapshot rows, List<HealthProblem> problems) {
     for (Node node : rows.nodes()) {
       if (node.role() == Role.WORKER && !node.up()) {
         problems.add(
@@ -262,16 +267,16 @@ public final class HealthCheck {
 
   /// Whether every namespace can be written.
   private boolean addPlacementProblems(
-      RootRows rows, List<Node> storage, List<HealthProblem> problems) {
+      RootGroupSnapshot rows, List<Node> storage, List<HealthProblem> problems) {
     boolean writable = true;
     for (var namespace : rows.namespaces()) {
-      int copies = namespace.policy().copies();
-      SiteCopies sites = namespace.policy().sites();
+      int replicas = namespace.policy().replicas();
+      SiteReplicas sites = namespace.policy().sites();
       List<Node> up =
           storage.stream().filter(node -> node.up() && sites.allows(node.place().site())).toList();
       List<Node> roomy = up.stream().filter(node -> !space(node).full()).toList();
       boolean placed =
-          rows.placementGroups().stream().anyMatch(group -> group.keeps(copies, sites));
+          rows.placementGroups().stream().anyMatch(group -> group.keeps(replicas, sites));
       Optional<String> lacking =
           sites.names().stream().filter(site -> at(up, site) < sites.at(site)).findFirst();
       if (lacking.isPresent()) {
@@ -287,17 +292,17 @@ public final class HealthCheck {
             new HealthProblem(
                 "namespace " + namespace.name(),
                 "no placement group of %d copies, %d storage nodes are up"
-                    .formatted(copies, up.size()),
+                    .formatted(replicas, up.size()),
                 "groups are made as soon as there are enough nodes",
-                "start %d storage nodes".formatted(copies)));
+                "start %d storage nodes".formatted(replicas)));
       }
-      writable &= placed && copiesOn(roomy, sites) >= namespace.policy().minCopies();
+      writable &= placed && replicasOn(roomy, sites) >= namespace.policy().minReplicas();
     }
     return writable;
   }
 
   /// How many copies of one chunk these nodes may take.
-  private static long copiesOn(List<Node> nodes, SiteCopies sites) {
+  private static long replicasOn(List<Node> nodes, SiteReplicas sites) {
     return sites.anywhere()
         ? nodes.size()
         : sites.names().stream().mapToLong(site -> Math.min(sites.at(site), at(nodes, site))).sum();
@@ -307,14 +312,14 @@ public final class HealthCheck {
     return nodes.stream().filter(node -> node.place().site().equals(site)).count();
   }
 
-  private List<Debt> debts() {
-    List<Debt> debts = new ArrayList<>();
+  private List<MissingReplica> missingReplicas() {
+    List<MissingReplica> missingReplicas = new ArrayList<>();
     for (GroupReplica replica : groups.data()) {
       try (View view = replica.appliedView()) {
-        debts.addAll(view.scan(Debt.all(), DEBTS_COUNTED_MAX));
+        missingReplicas.addAll(view.scan(MissingReplica.all(), MAX_MISSING_REPLICAS_COUNTED));
       }
     }
-    return debts;
+    return missingReplicas;
   }
 
   private static long mebibytes(long bytes) {

@@ -1,34 +1,34 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.NodeLedger;
-import io.skerry.metadata.model.MasterKeyUse;
-import io.skerry.metadata.security.KeysHeld;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.ActiveMasterKey;
+import io.skerry.metadata.security.AvailableMasterKeys;
 import java.util.List;
 import java.util.Optional;
 
 /// What is wrong with the master keys of metadata servers. They go on with what they have in
 /// memory, and notice only when they start again.
 final class KeyHealth {
-  private final RootRows rows;
+  private final RootGroupSnapshot rows;
 
-  KeyHealth(RootRows rows) {
+  KeyHealth(RootGroupSnapshot rows) {
     this.rows = rows;
   }
 
-  void addProblems(List<NodeLedger.Voter> servers, List<HealthProblem> problems) {
-    for (NodeLedger.Voter server : servers) {
+  void addProblems(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
+    for (HeartbeatTracker.Voter server : servers) {
       server
           .report()
-          .map(NodeLedger.Report::keys)
+          .map(HeartbeatTracker.Report::keys)
           .filter(held -> server.up())
           .flatMap(held -> problem(server.name(), held))
           .ifPresent(problems::add);
     }
   }
 
-  private Optional<HealthProblem> problem(String server, KeysHeld held) {
+  private Optional<HealthProblem> problem(String server, AvailableMasterKeys held) {
     String subject = "metadata server " + server;
     if (!held.problem().isEmpty()) {
       return Optional.of(
@@ -41,7 +41,7 @@ final class KeyHealth {
     }
     Optional<String> lacks =
         rows.masterKey()
-            .map(MasterKeyUse::name)
+            .map(ActiveMasterKey::name)
             .filter(name -> !held.masters().isEmpty() && !held.masters().contains(name));
     return lacks.map(
         name ->

@@ -1,6 +1,6 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Job;
 import java.time.Duration;
@@ -19,7 +19,7 @@ record PauseReport(Map<Job, Duration> left) {
           Job.REPAIR, "missing copies are not made",
           Job.COMPARE, "a loss would not show, and no copy that has moved is given up");
 
-  static PauseReport of(RootDirectory directory) {
+  static PauseReport of(RootGroupCache directory) {
     Map<Job, Duration> left = new TreeMap<>();
     for (Job job : Job.values()) {
       Duration pause = directory.pause(job);

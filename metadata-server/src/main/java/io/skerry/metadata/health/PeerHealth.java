@@ -1,10 +1,10 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.LineSurvey;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.membership.LinkHealth;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
@@ -17,20 +17,20 @@ final class PeerHealth {
   /// What a cluster needs to survive the loss of one.
   private static final int FEW = 3;
 
-  private final Groups groups;
-  private final NodeLedger ledger;
+  private final LocalGroups groups;
+  private final HeartbeatTracker ledger;
 
-  PeerHealth(Groups groups, NodeLedger ledger) {
+  PeerHealth(LocalGroups groups, HeartbeatTracker ledger) {
     this.groups = groups;
     this.ledger = ledger;
   }
 
-  void addProblems(RootRows rows, List<HealthProblem> problems) {
-    List<NodeLedger.Voter> servers = ledger.voters();
-    List<NodeLedger.Voter> voters =
+  void addProblems(RootGroupSnapshot rows, List<HealthProblem> problems) {
+    List<HeartbeatTracker.Voter> servers = ledger.voters();
+    List<HeartbeatTracker.Voter> voters =
         servers.stream().filter(server -> !server.peer().learns()).toList();
-    long up = voters.stream().filter(NodeLedger.Voter::up).count();
-    for (NodeLedger.Voter voter : servers) {
+    long up = voters.stream().filter(HeartbeatTracker.Voter::up).count();
+    for (HeartbeatTracker.Voter voter : servers) {
       boolean leaving = voter.peer().state() == Peer.State.LEAVING;
       if (leaving) {
         problems.add(leaving(voter));
@@ -48,11 +48,11 @@ final class PeerHealth {
     addNumber(rows.peersEver(), problems);
   }
 
-  private void addLines(List<NodeLedger.Voter> servers, List<HealthProblem> problems) {
-    LineSurvey lines = ledger.lines();
-    for (NodeLedger.Voter from : servers) {
+  private void addLines(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
+    LinkHealth lines = ledger.lines();
+    for (HeartbeatTracker.Voter from : servers) {
       List<String> beyond = lines.beyond(from.address());
-      for (NodeLedger.Voter to : servers) {
+      for (HeartbeatTracker.Voter to : servers) {
         if (beyond.contains(to.address())) {
           problems.add(
               new HealthProblem(
@@ -66,7 +66,7 @@ final class PeerHealth {
     }
   }
 
-  private static HealthProblem down(NodeLedger.Voter voter, String doing) {
+  private static HealthProblem down(HeartbeatTracker.Voter voter, String doing) {
     return new HealthProblem(
         subject(voter),
         "down, last heard of %d s ago".formatted(voter.silence().toSeconds()),
@@ -74,12 +74,12 @@ final class PeerHealth {
         todo(voter));
   }
 
-  private static String todo(NodeLedger.Voter silent) {
+  private static String todo(HeartbeatTracker.Voter silent) {
     return "start it, or see why %s is not reached; if it is lost: skerry node remove %s --lost"
         .formatted(silent.address(), silent.name());
   }
 
-  private String goingOn(RootRows rows, Peer down, long up, int all) {
+  private String goingOn(RootGroupSnapshot rows, Peer down, long up, int all) {
     if (down.votes()) {
       return "the other %d go on; %d of %d are needed".formatted(up, all / 2 + 1, all);
     }
@@ -89,7 +89,7 @@ final class PeerHealth {
         : "its vote is missing in " + where;
   }
 
-  private HealthProblem leaving(NodeLedger.Voter voter) {
+  private HealthProblem leaving(HeartbeatTracker.Voter voter) {
     String where = names(groups(group -> group.has(voter.address())));
     return new HealthProblem(
         subject(voter),
@@ -98,7 +98,8 @@ final class PeerHealth {
         "");
   }
 
-  private void addJoining(RootRows rows, NodeLedger.Voter voter, List<HealthProblem> problems) {
+  private void addJoining(
+      RootGroupSnapshot rows, HeartbeatTracker.Voter voter, List<HealthProblem> problems) {
     String missing = names(groups(group -> !rows.seated(voter.peer(), group)));
     if (!missing.isEmpty()) {
       problems.add(
@@ -143,7 +144,7 @@ final class PeerHealth {
         new HealthProblem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
   }
 
-  private static String subject(NodeLedger.Voter voter) {
+  private static String subject(HeartbeatTracker.Voter voter) {
     return "metadata server " + voter.name();
   }
 }

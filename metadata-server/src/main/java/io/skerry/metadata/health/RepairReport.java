@@ -1,18 +1,18 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.repair.AwaitedWriters;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.NodeLedger;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.placement.SpreadPlanner;
 import io.skerry.metadata.placement.Stripes;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +24,16 @@ import java.util.stream.Collectors;
 /// How far the placement groups are from what they should be, in words.
 final class RepairReport {
   /// Groups that are named one by one.
-  private static final int NAMED_MAX = 8;
+  private static final int MAX_NAMED = 8;
 
   /// Copies to make are counted up to here.
-  private static final int COUNTED_MAX = 100_000;
+  private static final int MAX_COUNTED = 100_000;
 
-  private final Groups groups;
-  private final RootRows rows;
-  private final NodeLedger ledger;
+  private final LocalGroups groups;
+  private final RootGroupSnapshot rows;
+  private final HeartbeatTracker ledger;
 
-  RepairReport(Groups groups, RootRows rows, NodeLedger ledger) {
+  RepairReport(LocalGroups groups, RootGroupSnapshot rows, HeartbeatTracker ledger) {
     this.groups = groups;
     this.rows = rows;
     this.ledger = ledger;
@@ -93,7 +93,7 @@ final class RepairReport {
   }
 
   private Optional<String> awaited(List<PlacementGroup> of) {
-    return RepairFacts.of(groups.data(), facts -> awaited(of, new AwaitedWriters(facts)));
+    return RepairState.of(groups.data(), facts -> awaited(of, new AwaitedWriters(facts)));
   }
 
   private Optional<String> awaited(List<PlacementGroup> of, AwaitedWriters writers) {
@@ -106,7 +106,7 @@ final class RepairReport {
         waiting.stream()
             .flatMap(group -> writers.in(group).stream())
             .distinct()
-            .limit(NAMED_MAX)
+            .limit(MAX_NAMED)
             .collect(Collectors.joining(", "));
     return Optional.of(
         "members that leave %s wait, for a day at most, until open files of %s are committed"
@@ -138,7 +138,7 @@ final class RepairReport {
   }
 
   private static boolean whole(PlacementGroup group, IntPredicate sound) {
-    return group.full().stream().filter(sound::test).count() >= group.copies();
+    return group.full().stream().filter(sound::test).count() >= group.replicas();
   }
 
   /// Whether a node is neither lost nor drained.
@@ -147,21 +147,21 @@ final class RepairReport {
   }
 
   private long replacements(List<PlacementGroup> of) {
-    return RepairFacts.of(
+    return RepairState.of(
         groups.data(),
         facts ->
             of.stream()
                 .mapToLong(
                     group ->
                         group.in(State.FILLING).stream()
-                            .mapToLong(node -> facts.owed(node, group.id(), COUNTED_MAX))
+                            .mapToLong(node -> facts.owed(node, group.id(), MAX_COUNTED))
                             .sum())
                 .sum());
   }
 
   /// Whether something on the node has not yet been shown to be elsewhere.
   private boolean needs(Node node) {
-    return RepairFacts.of(groups.data(), facts -> !facts.unneeded(node.id(), groupsOf(node)));
+    return RepairState.of(groups.data(), facts -> !facts.unneeded(node.id(), groupsOf(node)));
   }
 
   private List<PlacementGroup> groupsOf(Node node) {
@@ -199,7 +199,7 @@ final class RepairReport {
     List<PlacementGroup> filling =
         rows.placementGroups().stream()
             .filter(group -> !group.in(State.FILLING).isEmpty())
-            .filter(group -> group.full().size() < group.copies() && !group.moving())
+            .filter(group -> group.full().size() < group.replicas() && !group.moving())
             .toList();
     if (!filling.isEmpty()) {
       problems.add(
@@ -235,7 +235,7 @@ final class RepairReport {
   private Optional<HealthProblem> lacking() {
     List<PlacementGroup> lacking =
         rows.placementGroups().stream()
-            .filter(group -> group.sites().anywhere() && group.holders().size() < group.copies())
+            .filter(group -> group.sites().anywhere() && group.holders().size() < group.replicas())
             .toList();
     if (lacking.isEmpty()) {
       return Optional.empty();
@@ -268,8 +268,8 @@ final class RepairReport {
     if (group.sites().anywhere()) {
       return false;
     }
-    SiteCopies members = rows.sitesOf(group.nodes());
-    SiteCopies filled =
+    SiteReplicas members = rows.sitesOf(group.nodes());
+    SiteReplicas filled =
         rows.sitesOf(
             group.members().stream()
                 .filter(member -> member.state() != State.FILLING)
@@ -308,40 +308,40 @@ final class RepairReport {
   }
 
   /// That groups or stripes could be spread further; empty while none could.
-  static List<String> crowding(RootRows rows) {
+  static List<String> crowding(RootGroupSnapshot rows) {
     List<PlacementGroup> crowded = SpreadPlanner.crowdedOf(rows.nodes(), rows.placementGroups());
-    List<PlacementGroup> copies = crowded.stream().filter(group -> !group.striped()).toList();
-    List<PlacementGroup> fragments = crowded.stream().filter(PlacementGroup::striped).toList();
+    List<PlacementGroup> replicas = crowded.stream().filter(group -> !group.striped()).toList();
+    List<PlacementGroup> shards = crowded.stream().filter(PlacementGroup::striped).toList();
     List<String> lines = new ArrayList<>();
-    if (!copies.isEmpty()) {
+    if (!replicas.isEmpty()) {
       lines.add(
           ("%d placement groups lie at fewer sites or in fewer racks than they could, until"
                   + " balancing finds room for them: %s")
-              .formatted(copies.size(), named(copies)));
+              .formatted(replicas.size(), named(replicas)));
     }
-    if (!fragments.isEmpty()) {
+    if (!shards.isEmpty()) {
       lines.add(
           ("%d stripes have more fragments at one site or in one rack than they need to, until"
                   + " balancing finds room for them: %s")
-              .formatted(Stripes.of(fragments).size(), named(fragments)));
+              .formatted(Stripes.of(shards).size(), named(shards)));
     }
     return lines;
   }
 
   /// Whether a copy is owed only because it moves.
-  boolean moves(Debt debt) {
-    return rows.placementGroup(debt.pg())
+  boolean moves(MissingReplica missingReplica) {
+    return rows.placementGroup(missingReplica.pg())
         .filter(PlacementGroup::moving)
-        .filter(group -> group.in(State.FILLING).contains(debt.node()))
+        .filter(group -> group.in(State.FILLING).contains(missingReplica.node()))
         .isPresent();
   }
 
   private static String named(List<PlacementGroup> groups) {
     String names =
         groups.stream()
-            .limit(NAMED_MAX)
+            .limit(MAX_NAMED)
             .map(group -> "pg/" + group.id())
             .collect(Collectors.joining(", "));
-    return groups.size() > NAMED_MAX ? names + ", ..." : names;
+    return groups.size() > MAX_NAMED ? names + ", ..." : names;
   }
 }

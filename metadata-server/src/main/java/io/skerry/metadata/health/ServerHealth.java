@@ -1,9 +1,9 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.membership.ClockSurvey;
+import io.skerry.metadata.membership.ClockSkewDetector;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.LeaderFitness;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.model.Node;
 import java.time.Duration;
 import java.util.List;
@@ -14,28 +14,28 @@ final class ServerHealth {
   /// Months after the next certificate should have come.
   private static final Duration SOON = Duration.ofDays(30);
 
-  private final NodeLedger ledger;
+  private final HeartbeatTracker ledger;
 
-  ServerHealth(NodeLedger ledger) {
+  ServerHealth(HeartbeatTracker ledger) {
     this.ledger = ledger;
   }
 
   /// Whether no metadata server that is up has room for a change.
-  static boolean allFull(List<NodeLedger.Voter> voters) {
-    List<NodeLedger.Report> known =
+  static boolean allFull(List<HeartbeatTracker.Voter> voters) {
+    List<HeartbeatTracker.Report> known =
         voters.stream()
-            .filter(NodeLedger.Voter::up)
+            .filter(HeartbeatTracker.Voter::up)
             .flatMap(voter -> voter.report().stream())
             .toList();
     return !known.isEmpty() && known.stream().allMatch(report -> report.space().full());
   }
 
   void addProblems(List<Node> nodes, List<HealthProblem> problems) {
-    List<NodeLedger.Voter> voters = ledger.voters();
+    List<HeartbeatTracker.Voter> voters = ledger.voters();
     problems.addAll(ledger.twins().problems());
-    long right = LeaderFitness.rightMillis(voters);
-    for (NodeLedger.Voter voter : voters) {
-      Optional<NodeLedger.Report> report = voter.report().filter(known -> voter.up());
+    long right = LeaderEligibility.rightMillis(voters);
+    for (HeartbeatTracker.Voter voter : voters) {
+      Optional<HeartbeatTracker.Report> report = voter.report().filter(known -> voter.up());
       if (report.isPresent()) {
         String subject = "metadata server " + voter.name();
         addDisk(subject, voter.name(), report.get().space(), problems);
@@ -46,7 +46,8 @@ final class ServerHealth {
       }
     }
     for (Node node : nodes) {
-      Optional<NodeLedger.Report> report = ledger.report(node.id()).filter(known -> node.up());
+      Optional<HeartbeatTracker.Report> report =
+          ledger.report(node.id()).filter(known -> node.up());
       if (report.isPresent()) {
         String subject =
             (node.role() == io.skerry.proto.types.Role.WORKER ? "worker " : "storage node ")
@@ -115,7 +116,7 @@ final class ServerHealth {
   }
 
   private static void addCertificate(
-      String subject, NodeLedger.Report report, List<HealthProblem> problems) {
+      String subject, HeartbeatTracker.Report report, List<HealthProblem> problems) {
     Optional<Duration> left = report.certificateLeft().filter(life -> life.compareTo(SOON) < 0);
     if (left.isPresent()) {
       problems.add(
@@ -130,12 +131,12 @@ final class ServerHealth {
 
   private static void addClock(
       String subject, long differenceMillis, String doing, List<HealthProblem> problems) {
-    if (ClockSurvey.beyond(ClockSurvey.NOTABLE, differenceMillis)) {
+    if (ClockSkewDetector.beyond(ClockSkewDetector.NOTABLE, differenceMillis)) {
       problems.add(
           new HealthProblem(
               subject,
               "its clock is %s of most metadata servers'"
-                  .formatted(ClockSurvey.words(differenceMillis)),
+                  .formatted(ClockSkewDetector.words(differenceMillis)),
               doing,
               "set the clock of its machine right, and keep it so (chrony, ntpd)"));
     }

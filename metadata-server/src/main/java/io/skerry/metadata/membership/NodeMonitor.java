@@ -4,8 +4,8 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.SetNodeState;
 import io.skerry.metadata.command.erasure.AddStripes;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -13,7 +13,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.PlacementGroupPlanner;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 /// What the leader of group 0 decides about nodes: who is down, and which replica sets to add.
 public final class NodeMonitor {
   /// Copies that a namespace has unless it says otherwise.
-  public static final int COPIES_DEFAULT = 3;
+  public static final int REPLICAS_DEFAULT = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
 
   private final GroupReplica root;
-  private final RootDirectory directory;
-  private final NodeLedger ledger;
+  private final RootGroupCache directory;
+  private final HeartbeatTracker ledger;
   private final Rules rules;
 
   /// Index of the newest rows of group 0 in which no placement group was missing.
@@ -42,7 +42,8 @@ public final class NodeMonitor {
   /// @param settle quiet after the last arrival before replica sets are planned
   public record Rules(Duration lease, Duration settle, int placementGroupsPerNode) {}
 
-  public NodeMonitor(GroupReplica root, RootDirectory directory, NodeLedger ledger, Rules rules) {
+  public NodeMonitor(
+      GroupReplica root, RootGroupCache directory, HeartbeatTracker ledger, Rules rules) {
     this.root = root;
     this.directory = directory;
     this.ledger = ledger;
@@ -72,7 +73,7 @@ public final class NodeMonitor {
     if (!leadingSinceBefore() || !ledger.settled(rules.settle())) {
       return;
     }
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     if (rows.cluster().isEmpty() || rows.index() == wholeAtIndex) {
       return;
     }
@@ -80,14 +81,14 @@ public final class NodeMonitor {
     for (Kind kind : kindsWanted(rows)) {
       List<PlacementGroup> existing =
           rows.placementGroups().stream()
-              .filter(pg -> pg.keeps(kind.copies(), kind.sites()))
+              .filter(pg -> pg.keeps(kind.replicas(), kind.sites()))
               .toList();
-      List<List<Integer>> missing = missing(rows, existing, kind.copies(), kind.sites());
+      List<List<Integer>> missing = missing(rows, existing, kind.replicas(), kind.sites());
       whole &= add(missing, new AddPlacementGroups(missing, kind.sites()));
     }
     for (Stripes.Kind kind : Stripes.wanted(rows.namespaces())) {
       List<PlacementGroup> existing = Stripes.asGroups(rows.placementGroups(), kind);
-      List<List<Integer>> missing = missing(rows, existing, kind.fragments(), kind.shares());
+      List<List<Integer>> missing = missing(rows, existing, kind.shards(), kind.shares());
       whole &= add(missing, new AddStripes(missing, kind.bound()));
     }
     if (whole) {
@@ -123,10 +124,10 @@ public final class NodeMonitor {
   }
 
   /// What namespaces that share replica sets have in common.
-  private record Kind(int copies, SiteCopies sites) {}
+  private record Kind(int replicas, SiteReplicas sites) {}
 
   private List<List<Integer>> missing(
-      RootRows rows, List<PlacementGroup> existing, int nodes, SiteCopies sites) {
+      RootGroupSnapshot rows, List<PlacementGroup> existing, int nodes, SiteReplicas sites) {
     if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(sites))) {
       return List.of(); // nodes of a new site get those that move there
     }
@@ -134,11 +135,11 @@ public final class NodeMonitor {
         rows.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
   }
 
-  private static Set<Kind> kindsWanted(RootRows rows) {
+  private static Set<Kind> kindsWanted(RootGroupSnapshot rows) {
     Set<Kind> kinds = new LinkedHashSet<>();
-    kinds.add(new Kind(COPIES_DEFAULT, SiteCopies.ANYWHERE));
+    kinds.add(new Kind(REPLICAS_DEFAULT, SiteReplicas.ANYWHERE));
     for (Namespace namespace : rows.namespaces()) {
-      kinds.add(new Kind(namespace.policy().copies(), namespace.policy().sites()));
+      kinds.add(new Kind(namespace.policy().replicas(), namespace.policy().sites()));
     }
     return kinds;
   }

@@ -1,9 +1,9 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.command.cluster.ForgetPeer;
+import io.skerry.metadata.command.cluster.CompletePeerRemoval;
 import io.skerry.metadata.command.cluster.SeedPeers;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
@@ -19,12 +19,12 @@ public final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
   private final String self;
-  private final Groups groups;
-  private final RootDirectory directory;
+  private final LocalGroups groups;
+  private final RootGroupCache directory;
   private final Peers peers;
 
   /// @param self address of this server
-  public PeerMonitor(String self, Groups groups, RootDirectory directory, Peers peers) {
+  public PeerMonitor(String self, LocalGroups groups, RootGroupCache directory, Peers peers) {
     this.self = self;
     this.groups = groups;
     this.directory = directory;
@@ -43,7 +43,7 @@ public final class PeerMonitor {
     }
     for (Peer peer : rows) {
       if (peer.state() == Peer.State.LEAVING && outEverywhere(peer.address())) {
-        ServiceCommands.submit(root, new ForgetPeer(peer.name()));
+        ServiceCommands.submit(root, new CompletePeerRemoval(peer.name()));
         LOG.atInfo().addKeyValue("node", peer.name()).log("metadata server removed");
       }
     }

@@ -1,7 +1,7 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.types.FormatLevel;
@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 /// those of the configuration file.
 public final class Peers {
   private final List<Peer> configured;
-  private final RootDirectory directory;
+  private final RootGroupCache directory;
   private volatile Set<String> removed = Set.of();
   private volatile int formatLevel = FormatLevel.INITIAL;
 
   /// @param configured as the configuration file has them
-  public Peers(List<Peer> configured, RootDirectory directory) {
+  public Peers(List<Peer> configured, RootGroupCache directory) {
     this.configured = List.copyOf(configured);
     this.directory = directory;
   }
@@ -71,7 +71,7 @@ public final class Peers {
 
   /// What others are told. A server that has just started may know an older state.
   public Known known() {
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     List<Peer> servers = rows.peersEver().stream().filter(Peer::present).toList();
     return new Known(servers.isEmpty() ? 0 : rows.mapVersion(), servers);
   }

@@ -74,7 +74,7 @@ record VoterPlan(
     record Rest() implements Step {}
 
     /// Something is to be done, but not now.
-    record Wait(String why) implements Step {}
+    record Wait(String reason) implements Step {}
   }
 
   Step next() {

@@ -2,7 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -39,19 +39,19 @@ public record Chunk(
   ///
   /// @param backup the newest that may know the chunk in copies, which stay until it has ended; 0:
   ///   none
-  public record Coded(Coding coding, ChunkId first, long backup) {
-    public ChunkId fragment(int number) {
+  public record Coded(ErasureScheme coding, ChunkId first, long backup) {
+    public ChunkId shard(int number) {
       return new ChunkId(first.high(), first.low() + number);
     }
 
     /// Which one a chunk is.
-    public int number(ChunkId fragment) {
-      return (int) (fragment.low() - first.low());
+    public int number(ChunkId shard) {
+      return (int) (shard.low() - first.low());
     }
 
     /// All of them, data first.
-    public List<ChunkId> fragments() {
-      return IntStream.range(0, coding.fragments()).mapToObj(this::fragment).toList();
+    public List<ChunkId> shards() {
+      return IntStream.range(0, coding.shards()).mapToObj(this::shard).toList();
     }
   }
 
@@ -120,19 +120,19 @@ public record Chunk(
 
   /// The same, also or only in fragments.
   ///
-  /// @param copies whether nodes go on holding copies of it
-  public Chunk withFragments(Coded fragments, boolean copies) {
+  /// @param replicas whether nodes go on holding copies of it
+  public Chunk withShards(Coded shards, boolean replicas) {
     return new Chunk(
         id,
         namespace,
-        copies ? pg : INLINE,
+        replicas ? pg : INLINE,
         epoch,
         fileKey,
         length,
         checksum,
         liveBytes,
         bornMillis,
-        Optional.of(fragments),
+        Optional.of(shards),
         partOf);
   }
 }

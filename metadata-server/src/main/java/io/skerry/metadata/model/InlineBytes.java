@@ -6,7 +6,7 @@ import java.util.Arrays;
 /// The sealed blocks of a chunk that its metadata group keeps itself ({@link Chunk#inline}), one
 /// behind the other. Nobody here can open them.
 @SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
-public record InlineBytes(ChunkId chunk, byte[] sealed) implements Row {
+public record InlineBytes(ChunkId chunk, byte[] encrypted) implements Row {
 
   public static RowKey<InlineBytes> key(ChunkId chunk) {
     return new RowKey<>(
@@ -22,7 +22,7 @@ public record InlineBytes(ChunkId chunk, byte[] sealed) implements Row {
   public boolean equals(Object other) {
     return other instanceof InlineBytes b
         && chunk.equals(b.chunk)
-        && Arrays.equals(sealed, b.sealed);
+        && Arrays.equals(encrypted, b.encrypted);
   }
 
   @Override
@@ -32,6 +32,6 @@ public record InlineBytes(ChunkId chunk, byte[] sealed) implements Row {
 
   @Override
   public String toString() {
-    return "InlineBytes[" + chunk + ", bytes " + sealed.length + "]";
+    return "InlineBytes[" + chunk + ", bytes " + encrypted.length + "]";
   }
 }

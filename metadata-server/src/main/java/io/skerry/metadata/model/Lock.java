@@ -6,7 +6,7 @@ import io.skerry.proto.types.InodeId;
 /// overlap on a file, and those that touch differ in being exclusive.
 ///
 /// @param fence grows with every lock that the group grants
-/// @param holding number of the session's {@link LockHolding} on the file
+/// @param holding number of the session's {@link LockFence} on the file
 /// @param process number of the process on the owner's machine, as the client says; 0: unknown
 public record Lock(
     int namespace,

@@ -11,7 +11,7 @@ import java.util.List;
 /// @param voters names of the servers that shall vote, while all others learn; none: as in group 0
 public record MetadataGroup(int number, List<String> founders, List<String> voters) implements Row {
   /// No group has a higher number.
-  public static final int NUMBER_MAX = 256;
+  public static final int MAX_NUMBER = 256;
 
   public MetadataGroup {
     founders = List.copyOf(founders);

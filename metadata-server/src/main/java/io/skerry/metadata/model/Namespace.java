@@ -1,8 +1,8 @@
 package io.skerry.metadata.model;
 
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -64,8 +64,8 @@ public record Namespace(
 
   /// How the bytes are kept.
   ///
-  /// @param copies members of a placement group
-  /// @param minCopies receipts that a commit needs
+  /// @param replicas members of a placement group
+  /// @param minReplicas receipts that a commit needs
   /// @param blockBytes plaintext bytes of a block
   /// @param chunkBytes plaintext bytes of a full chunk
   /// @param inlineBytes size up to which the metadata group keeps a file's bytes itself; 0: never
@@ -73,30 +73,30 @@ public record Namespace(
   /// @param coding of chunks that are not new any more; empty: they stay in copies
   /// @param sites where the copies lie
   public record Policy(
-      int copies,
-      int minCopies,
+      int replicas,
+      int minReplicas,
       int blockBytes,
       int chunkBytes,
       int inlineBytes,
       Compression compression,
       Optional<CodingRule> coding,
-      SiteCopies sites) {
+      SiteReplicas sites) {
     /// One by which all bytes go to storage nodes as they are.
-    public Policy(int copies, int minCopies, int blockBytes, int chunkBytes) {
+    public Policy(int replicas, int minReplicas, int blockBytes, int chunkBytes) {
       this(
-          copies,
-          minCopies,
+          replicas,
+          minReplicas,
           blockBytes,
           chunkBytes,
           0,
           Compression.NONE,
           Optional.empty(),
-          SiteCopies.ANYWHERE);
+          SiteReplicas.ANYWHERE);
     }
 
-    Policy withSites(SiteCopies bound, int awaited) {
+    Policy withSites(SiteReplicas bound, int awaited) {
       return new Policy(
-          bound.ofCopies().size(),
+          bound.ofReplicas().size(),
           awaited,
           blockBytes,
           chunkBytes,
@@ -113,24 +113,24 @@ public record Namespace(
 
     Policy withInlineBytes(int changed) {
       return new Policy(
-          copies, minCopies, blockBytes, chunkBytes, changed, compression, coding, sites);
+          replicas, minReplicas, blockBytes, chunkBytes, changed, compression, coding, sites);
     }
 
     Policy withCompression(Compression changed) {
       return new Policy(
-          copies, minCopies, blockBytes, chunkBytes, inlineBytes, changed, coding, sites);
+          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, changed, coding, sites);
     }
 
     Policy withCoding(Optional<CodingRule> changed) {
       return new Policy(
-          copies, minCopies, blockBytes, chunkBytes, inlineBytes, compression, changed, sites);
+          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, compression, changed, sites);
     }
   }
 
   /// When chunks are cut into fragments, and how.
   ///
   /// @param afterSeconds age of a chunk
-  public record CodingRule(Coding coding, long afterSeconds) {}
+  public record CodingRule(ErasureScheme coding, long afterSeconds) {}
 
   /// Limits of what all files and directories together may take; 0 for none.
   ///
@@ -242,8 +242,8 @@ public record Namespace(
   }
 
   /// The same with as many copies as these sites have.
-  public Namespace withSites(SiteCopies bound, int minCopies) {
-    return with(policy.withSites(bound, minCopies), quota, trashSeconds);
+  public Namespace withSites(SiteReplicas bound, int minReplicas) {
+    return with(policy.withSites(bound, minReplicas), quota, trashSeconds);
   }
 
   /// Returns a copy with another replica count and write quorum.

@@ -65,7 +65,7 @@ public record Node(
     private static final long STEPS = 20;
 
     /// No chunk is larger.
-    private static final long CHUNK_BYTES_MAX = 64L << 20;
+    private static final long MAX_CHUNK_BYTES = 64L << 20;
 
     /// Whether no chunk of any kind may go there.
     public boolean full() {
@@ -87,7 +87,7 @@ public record Node(
     }
 
     private boolean takesAny() {
-      return freeBytes >= CHUNK_BYTES_MAX;
+      return freeBytes >= MAX_CHUNK_BYTES;
     }
   }
 

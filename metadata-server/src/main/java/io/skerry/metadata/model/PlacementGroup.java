@@ -1,6 +1,6 @@
 package io.skerry.metadata.model;
 
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// hold fragments of the same chunks, each one of them; so no node is in two of them.
 ///
 /// @param epoch version of the membership
-/// @param copies full members that it should have
+/// @param replicas full members that it should have
 /// @param members in the order in which they came, each node once
 /// @param stripe the first group of its stripe; 0: it holds whole chunks
 /// @param sites where its members shall stand; none is added anywhere else
@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 public record PlacementGroup(
     int id,
     int epoch,
-    int copies,
+    int replicas,
     List<Member> members,
     int stripe,
-    SiteCopies sites,
-    Optional<BoundCoding> bound,
+    SiteReplicas sites,
+    Optional<SiteErasureCoding> bound,
     boolean closed)
     implements Row {
   private static final int FIRST_EPOCH = 1;
@@ -34,8 +34,8 @@ public record PlacementGroup(
   }
 
   /// One that holds whole chunks.
-  public PlacementGroup(int id, int epoch, int copies, List<Member> members) {
-    this(id, epoch, copies, members, 0, SiteCopies.ANYWHERE, Optional.empty(), false);
+  public PlacementGroup(int id, int epoch, int replicas, List<Member> members) {
+    this(id, epoch, replicas, members, 0, SiteReplicas.ANYWHERE, Optional.empty(), false);
   }
 
   /// A group whose members are all full, as every group begins.
@@ -121,7 +121,7 @@ public record PlacementGroup(
 
   /// Whether one more loss would hurt: of several copies at most one is on a node that is up.
   public boolean atRisk(IntPredicate up) {
-    return copies > 1 && complete().stream().filter(up::test).count() <= 1;
+    return replicas > 1 && complete().stream().filter(up::test).count() <= 1;
   }
 
   /// Members that new chunks are written to.
@@ -138,9 +138,9 @@ public record PlacementGroup(
   }
 
   /// Whether a chunk on these nodes can be committed now, but not once those who leave are gone.
-  public boolean reliesOnLeaving(List<Integer> stored, int minCopies) {
-    return writers().stream().filter(stored::contains).count() < minCopies
-        && holders().stream().filter(stored::contains).count() >= minCopies;
+  public boolean reliesOnLeaving(List<Integer> stored, int minReplicas) {
+    return writers().stream().filter(stored::contains).count() < minReplicas
+        && holders().stream().filter(stored::contains).count() >= minReplicas;
   }
 
   /// Members that have a chunk which was written in this epoch, but for their debts.
@@ -173,36 +173,36 @@ public record PlacementGroup(
 
   /// The next membership.
   public PlacementGroup changed(List<Member> next) {
-    return new PlacementGroup(id, epoch + 1, copies, next, stripe, sites, bound, closed);
+    return new PlacementGroup(id, epoch + 1, replicas, next, stripe, sites, bound, closed);
   }
 
   /// The same as a part of a stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(id, epoch, copies, members, ofStripe, sites, bound, closed);
+    return new PlacementGroup(id, epoch, replicas, members, ofStripe, sites, bound, closed);
   }
 
   /// The same, bound to sites.
-  public PlacementGroup at(SiteCopies where) {
-    return new PlacementGroup(id, epoch, copies, members, stripe, where, bound, closed);
+  public PlacementGroup at(SiteReplicas where) {
+    return new PlacementGroup(id, epoch, replicas, members, stripe, where, bound, closed);
   }
 
   /// The same as the part of a bound stripe that lies at a site.
-  public PlacementGroup at(String site, BoundCoding ofStripe) {
+  public PlacementGroup at(String site, SiteErasureCoding ofStripe) {
     return new PlacementGroup(
         id,
         epoch,
-        copies,
+        replicas,
         members,
         stripe,
-        new SiteCopies(List.of(site)),
+        new SiteReplicas(List.of(site)),
         Optional.of(ofStripe),
         closed);
   }
 
   /// The next epoch: the same members, which shall stand at other sites.
-  public PlacementGroup movedTo(SiteCopies where) {
+  public PlacementGroup movedTo(SiteReplicas where) {
     return new PlacementGroup(
-        id, epoch + 1, where.ofCopies().size(), members, stripe, where, bound, closed);
+        id, epoch + 1, where.ofReplicas().size(), members, stripe, where, bound, closed);
   }
 
   /// Returns the next epoch, with the same members and another target replica count.
@@ -212,7 +212,7 @@ public record PlacementGroup(
 
   /// The next epoch, in which it is closed or open.
   public PlacementGroup withClosed(boolean now) {
-    return new PlacementGroup(id, epoch + 1, copies, members, stripe, sites, bound, now);
+    return new PlacementGroup(id, epoch + 1, replicas, members, stripe, sites, bound, now);
   }
 
   /// The last epoch: of no stripe, without members and wanting none. The row stays because data
@@ -222,12 +222,12 @@ public record PlacementGroup(
   }
 
   public boolean dissolved() {
-    return copies == 0;
+    return replicas == 0;
   }
 
   /// The sites of the namespaces whose contents it holds.
-  public SiteCopies sitesOfContents() {
-    return bound.map(BoundCoding::sites).orElse(sites);
+  public SiteReplicas sitesOfContents() {
+    return bound.map(SiteErasureCoding::sites).orElse(sites);
   }
 
   /// Whether the full members are just those that its sites want.
@@ -235,12 +235,12 @@ public record PlacementGroup(
   /// @param site of a node
   public boolean inPlace(IntFunction<String> site) {
     return sites.anywhere()
-        || sites.equals(new SiteCopies(full().stream().map(site::apply).toList()));
+        || sites.equals(new SiteReplicas(full().stream().map(site::apply).toList()));
   }
 
   /// Whether it is of the kind that holds whole chunks in so many copies at these sites.
-  public boolean keeps(int wanted, SiteCopies where) {
-    return !striped() && copies == wanted && sites.equals(where);
+  public boolean keeps(int wanted, SiteReplicas where) {
+    return !striped() && replicas == wanted && sites.equals(where);
   }
 
   /// Whether it holds fragments.

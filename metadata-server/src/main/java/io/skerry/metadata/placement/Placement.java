@@ -81,8 +81,8 @@ public final class Placement {
       }
     }
     // Members beyond the policy's copies are no gain, so a larger group does not win by its size.
-    int counted = Math.min(up, policy.copies());
-    return up < policy.minCopies() ? -1 : (long) counted << 32 | spanned.size();
+    int counted = Math.min(up, policy.replicas());
+    return up < policy.minReplicas() ? -1 : (long) counted << 32 | spanned.size();
   }
 
   /// @param avoidNodes nodes to leave out beside those that are drained; empty: take what there is
@@ -106,14 +106,15 @@ public final class Placement {
 
   private static List<PlacementGroup> fitting(
       List<PlacementGroup> groups, Namespace.Policy policy) {
-    int copies = policy.copies();
+    int replicas = policy.replicas();
     List<PlacementGroup> whole =
         groups.stream()
             .filter(group -> !group.striped() && group.sites().equals(policy.sites()))
             .toList();
-    List<PlacementGroup> exact = whole.stream().filter(group -> group.copies() == copies).toList();
+    List<PlacementGroup> exact =
+        whole.stream().filter(group -> group.replicas() == replicas).toList();
     return exact.isEmpty()
-        ? whole.stream().filter(group -> group.copies() > copies).toList()
+        ? whole.stream().filter(group -> group.replicas() > replicas).toList()
         : exact;
   }
 

@@ -2,7 +2,7 @@ package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,10 +26,10 @@ import java.util.TreeSet;
 /// one.
 public final class PlacementGroupPlanner {
   /// Groups that one plan adds; the next plan goes on.
-  static final int GROUPS_MAX = 1_024;
+  static final int MAX_GROUPS = 1_024;
 
-  private final int copies;
-  private final SiteCopies sites;
+  private final int replicas;
+  private final SiteReplicas sites;
   private final GroupShare share;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
   private final SortedMap<Integer, Integer> load = new TreeMap<>();
@@ -70,14 +70,14 @@ public final class PlacementGroupPlanner {
   private PlacementGroupPlanner(
       List<Node> up,
       List<PlacementGroup> existing,
-      int copies,
-      SiteCopies sites,
+      int replicas,
+      SiteReplicas sites,
       GroupShare share) {
     this.share = share;
-    this.copies = copies;
+    this.replicas = replicas;
     this.sites = sites;
     existing.stream()
-        .filter(group -> group.copies() == copies && group.sites().equals(sites))
+        .filter(group -> group.replicas() == replicas && group.sites().equals(sites))
         .forEach(group -> count(group.holders()));
     for (Node node : up) {
       nodes.put(node.id(), node);
@@ -88,26 +88,26 @@ public final class PlacementGroupPlanner {
   /// Memberships to add so that every storage node that is up is in enough groups of `copies`
   /// members: `groupsPerNode`, or fewer if it is small. Empty while there are too few nodes.
   public static List<List<Integer>> plan(
-      List<Node> nodes, List<PlacementGroup> existing, int copies, int groupsPerNode) {
-    return plan(nodes, existing, copies, SiteCopies.ANYWHERE, groupsPerNode);
+      List<Node> nodes, List<PlacementGroup> existing, int replicas, int groupsPerNode) {
+    return plan(nodes, existing, replicas, SiteReplicas.ANYWHERE, groupsPerNode);
   }
 
   /// The same for groups that may be bound to sites; empty while one of those has too few nodes.
   public static List<List<Integer>> plan(
       List<Node> all,
       List<PlacementGroup> existing,
-      int copies,
-      SiteCopies sites,
+      int replicas,
+      SiteReplicas sites,
       int groupsPerNode) {
     List<Node> nodes = all.stream().filter(node -> sites.allows(node.place().site())).toList();
     List<Node> up = nodes.stream().filter(node -> node.takesData() && node.up()).toList();
-    if (copies < 1
-        || up.size() < copies
+    if (replicas < 1
+        || up.size() < replicas
         || sites.names().stream().anyMatch(site -> Spread.atSite(up, site) < sites.at(site))) {
       return List.of();
     }
     return new PlacementGroupPlanner(
-            up, existing, copies, sites, GroupShare.of(nodes, groupsPerNode))
+            up, existing, replicas, sites, GroupShare.of(nodes, groupsPerNode))
         .plan(nodes);
   }
 
@@ -116,7 +116,7 @@ public final class PlacementGroupPlanner {
     NavigableSet<Ranked> neediest = new TreeSet<>();
     needing.stream().filter(id -> lacks(id)).forEach(id -> neediest.add(ranked(id)));
     List<List<Integer>> added = new ArrayList<>();
-    while (!neediest.isEmpty() && added.size() < GROUPS_MAX) {
+    while (!neediest.isEmpty() && added.size() < MAX_GROUPS) {
       List<Integer> members = group(neediest.first().id());
       for (int member : members) {
         neediest.remove(ranked(member));
@@ -156,7 +156,7 @@ public final class PlacementGroupPlanner {
   private List<Integer> group(int first) {
     List<Node> members = new ArrayList<>();
     members.add(node(first));
-    while (members.size() < copies) {
+    while (members.size() < replicas) {
       members.add(next(members));
     }
     return members.stream().map(Node::id).toList();

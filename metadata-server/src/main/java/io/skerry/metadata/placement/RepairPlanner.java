@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// nearly everything, so it is full first. Once a whole group has been so for a while, what leaves
 /// is surplus; what has nothing left is forgotten.
 ///
-/// A member that moves to even out nodes ({@link BalancePlanner}) goes the same way, but is taken
+/// A member that moves to even out nodes ({@link RebalancePlanner}) goes the same way, but is taken
 /// back only when the group needs it: when the one that fills for it, or another, is lost. So is
 /// what an earlier move has left surplus.
 ///
@@ -37,16 +37,16 @@ import java.util.stream.Stream;
 /// Nothing here gives up a copy: surplus copies are judged chunk by chunk when they are swept.
 public final class RepairPlanner {
   /// Groups that one plan changes; the next plan goes on.
-  static final int CHANGES_MAX = 64;
+  static final int MAX_CHANGES = 64;
 
   /// Groups for which one node is being filled at the same time; twice as many with those at risk.
-  static final int FILLING_PER_NODE_MAX = 8;
+  static final int MAX_FILLING_PER_NODE = 8;
 
   private final Sight sight;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
   private final SortedMap<Integer, Integer> filling = new TreeMap<>();
   private final Stripes stripes;
-  private final FillTargets targets;
+  private final BackfillTargets targets;
 
   /// What the leader knows besides the map.
   ///
@@ -74,7 +74,7 @@ public final class RepairPlanner {
     this.stripes = new Stripes(groups);
     known.forEach(node -> nodes.put(node.id(), node));
     this.targets =
-        new FillTargets(known.stream().filter(node -> soundAndUp(node.id())).toList(), groups);
+        new BackfillTargets(known.stream().filter(node -> soundAndUp(node.id())).toList(), groups);
     Map<Integer, Integer> lostOfStripe = new TreeMap<>();
     for (PlacementGroup group : groups) {
       if (group.striped() && !hasSource(group)) {
@@ -103,16 +103,16 @@ public final class RepairPlanner {
   /// that are up first; empty when nothing can be done.
   public static List<PlacementGroup> plan(
       List<Node> nodes, List<PlacementGroup> groups, Sight sight) {
-    return plan(nodes, groups, sight, CHANGES_MAX);
+    return plan(nodes, groups, sight, MAX_CHANGES);
   }
 
   static List<PlacementGroup> plan(
-      List<Node> nodes, List<PlacementGroup> groups, Sight sight, int changesMax) {
+      List<Node> nodes, List<PlacementGroup> groups, Sight sight, int maxChanges) {
     RepairPlanner planner = new RepairPlanner(nodes, groups, sight);
     List<PlacementGroup> changed = new ArrayList<>();
     for (PlacementGroup group : planner.mostUrgentFirst(restless(nodes, groups, sight.out()))) {
       planner.next(group).ifPresent(changed::add);
-      if (changed.size() == changesMax) {
+      if (changed.size() == maxChanges) {
         break;
       }
     }
@@ -136,8 +136,8 @@ public final class RepairPlanner {
     return groups.stream()
         .filter(
             group ->
-                group.members().size() != group.copies()
-                    || group.full().stream().filter(sound::containsKey).count() != group.copies()
+                group.members().size() != group.replicas()
+                    || group.full().stream().filter(sound::containsKey).count() != group.replicas()
                     || !group.inPlace(node -> sound.getOrDefault(node, "")));
   }
 
@@ -153,7 +153,7 @@ public final class RepairPlanner {
   private Optional<PlacementGroup> next(PlacementGroup group) {
     List<Member> members = new ArrayList<>(group.members());
     if (group.sites().anywhere()) {
-      new Draft(group, members, group.copies(), node -> true).advance();
+      new Draft(group, members, group.replicas(), node -> true).advance();
     } else {
       advanceSites(group, members);
     }
@@ -161,19 +161,19 @@ public final class RepairPlanner {
   }
 
   private void advanceSites(PlacementGroup group, List<Member> members) {
-    SiteCopies wanted = group.sites();
-    SiteCopies there =
-        new SiteCopies(group.full().stream().filter(this::soundAndUp).map(this::site).toList());
+    SiteReplicas wanted = group.sites();
+    SiteReplicas there =
+        new SiteReplicas(group.full().stream().filter(this::soundAndUp).map(this::site).toList());
     boolean arrived = there.covers(wanted);
-    SiteCopies kept =
-        new SiteCopies(group.full().stream().filter(this::sound).map(this::site).toList());
+    SiteReplicas kept =
+        new SiteReplicas(group.full().stream().filter(this::sound).map(this::site).toList());
     for (String site : wanted.names()) {
       // A site does not shrink while a member there is down: that might be the one that stays.
-      int copies =
+      int replicas =
           arrived && kept.at(site) == there.at(site)
               ? wanted.at(site)
               : Math.max(wanted.at(site), kept.at(site));
-      new Draft(group, members, copies, node -> site(node).equals(site)).advance();
+      new Draft(group, members, replicas, node -> site(node).equals(site)).advance();
     }
     if (arrived) {
       new Draft(group, members, 0, node -> !wanted.allows(site(node))).advance();
@@ -205,16 +205,16 @@ public final class RepairPlanner {
   private final class Draft {
     private final PlacementGroup group;
     private final List<Member> members;
-    private final int copies;
+    private final int replicas;
     private final IntPredicate here;
 
     /// @param members all of the group; changed in place
-    /// @param copies that the nodes here are to have
+    /// @param replicas that the nodes here are to have
     /// @param here the nodes that this draft is about
-    Draft(PlacementGroup group, List<Member> members, int copies, IntPredicate here) {
+    Draft(PlacementGroup group, List<Member> members, int replicas, IntPredicate here) {
       this.group = group;
       this.members = members;
-      this.copies = copies;
+      this.replicas = replicas;
       this.here = here;
     }
 
@@ -245,7 +245,7 @@ public final class RepairPlanner {
 
     /// Whether enough full members are on sound nodes.
     private boolean whole() {
-      return soundIn(State.FULL).size() >= copies;
+      return soundIn(State.FULL).size() >= replicas;
     }
 
     /// A node that is down has nothing deleted.
@@ -286,7 +286,7 @@ public final class RepairPlanner {
 
     private int missing() {
       long coming = soundIn(State.FILLING).stream().filter(this::counts).count();
-      return copies - soundIn(State.FULL).size() - (int) coming;
+      return replicas - soundIn(State.FULL).size() - (int) coming;
     }
 
     /// Nobody counts on a member whose disk has filled up before it had everything.
@@ -329,7 +329,7 @@ public final class RepairPlanner {
 
     private Predicate<Node> busy() {
       int times = group.atRisk(RepairPlanner.this::up) ? 2 : 1;
-      return node -> filling.getOrDefault(node.id(), 0) >= times * FILLING_PER_NODE_MAX;
+      return node -> filling.getOrDefault(node.id(), 0) >= times * MAX_FILLING_PER_NODE;
     }
 
     /// Members that others stand in for take no more chunks.
@@ -340,7 +340,7 @@ public final class RepairPlanner {
       List<Member> full = new ArrayList<>(in(State.FULL));
       int writers = full.size() + in(State.FILLING).size();
       full.sort(this::firstToLeave);
-      for (int i = 0; i < Math.min(writers - copies, full.size()); i++) {
+      for (int i = 0; i < Math.min(writers - replicas, full.size()); i++) {
         boolean spare = !sound(full.get(i).node()) || moreThanWhole();
         if (spare) {
           turn(full.get(i), State.LEAVING);
@@ -355,7 +355,7 @@ public final class RepairPlanner {
     }
 
     private boolean moreThanWhole() {
-      return soundIn(State.FULL).size() > copies;
+      return soundIn(State.FULL).size() > replicas;
     }
 
     /// Lost nodes before those that are drained, before sound ones, the newest of these first.
@@ -372,7 +372,7 @@ public final class RepairPlanner {
       List<Member> leaving = new ArrayList<>(in(State.LEAVING));
       leaving.addAll(in(State.MOVING));
       long up = soundIn(State.FULL).stream().filter(m -> soundAndUp(m.node())).count();
-      if (leaving.isEmpty() || up < copies || !sight.settled().test(group)) {
+      if (leaving.isEmpty() || up < replicas || !sight.settled().test(group)) {
         return;
       }
       boolean awaited = sight.awaited().test(group);

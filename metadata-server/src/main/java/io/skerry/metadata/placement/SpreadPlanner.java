@@ -31,7 +31,7 @@ public final class SpreadPlanner {
   private final NavigableMap<Integer, List<Node>> stripes = new TreeMap<>();
 
   SpreadPlanner(List<Node> known, List<PlacementGroup> groups) {
-    known.stream().filter(NodeFill::known).forEach(node -> nodes.put(node.id(), node));
+    known.stream().filter(NodeUtilization::known).forEach(node -> nodes.put(node.id(), node));
     for (Node node : nodes.values()) {
       sites
           .computeIfAbsent(
@@ -40,14 +40,14 @@ public final class SpreadPlanner {
     }
     this.racks = sites.values().stream().mapToLong(NavigableMap::size).sum();
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
-      if (stripe.stream().allMatch(this::hasFragment)) {
+      if (stripe.stream().allMatch(this::hasShard)) {
         List<Integer> writers = stripe.stream().map(group -> group.writers().getFirst()).toList();
         stripes.put(stripe.getFirst().stripe(), known(writers));
       }
     }
   }
 
-  private boolean hasFragment(PlacementGroup group) {
+  private boolean hasShard(PlacementGroup group) {
     List<Integer> writers = group.writers();
     return writers.size() == 1
         && nodes.containsKey(writers.getFirst())
@@ -82,15 +82,15 @@ public final class SpreadPlanner {
   boolean crowded(PlacementGroup group) {
     List<Node> full = known(group.full());
     if (!group.sites().anywhere()
-        || full.size() != group.copies()
-        || group.writers().size() != group.copies()) {
+        || full.size() != group.replicas()
+        || group.writers().size() != group.replicas()) {
       return false;
     }
     if (group.striped()) {
       return stripes.containsKey(group.stripe()) && betterPlace(together(group), full.getFirst());
     }
-    return distinct(full, node -> node.place().site()) < Math.min(group.copies(), sites.size())
-        || distinct(full, Node::place) < Math.min(group.copies(), racks);
+    return distinct(full, node -> node.place().site()) < Math.min(group.replicas(), sites.size())
+        || distinct(full, Node::place) < Math.min(group.replicas(), racks);
   }
 
   private static long distinct(List<Node> of, Function<Node, Object> domain) {
@@ -134,14 +134,14 @@ public final class SpreadPlanner {
     Stripes stripes = new Stripes(groups);
     Set<Integer> changed = new TreeSet<>();
     return groups.stream()
-        .filter(group -> group.members().size() > group.copies() && planner.crowded(group))
+        .filter(group -> group.members().size() > group.replicas() && planner.crowded(group))
         .flatMap(
             group ->
                 planner
                     .takeBack(group, back.and(it -> !stripes.others(group).contains(it)))
                     .stream())
         .filter(group -> !group.striped() || changed.add(group.stripe()))
-        .limit(RepairPlanner.CHANGES_MAX)
+        .limit(RepairPlanner.MAX_CHANGES)
         .toList();
   }
 

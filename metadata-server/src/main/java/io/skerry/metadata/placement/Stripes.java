@@ -1,12 +1,12 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.state.ClusterMap;
-import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,15 +27,15 @@ public final class Stripes {
   private final SortedMap<Integer, SortedMap<Integer, SortedSet<Integer>>> nodes = new TreeMap<>();
 
   /// What stripes have in common that stand in for each other.
-  public record Kind(int fragments, Optional<BoundCoding> bound) {
+  public record Kind(int shards, Optional<SiteErasureCoding> bound) {
     /// For the chunks of namespaces with this coding and these sites.
-    public static Kind of(Coding coding, SiteCopies sites) {
-      return new Kind(coding.fragments(), BoundCoding.of(coding, sites));
+    public static Kind of(ErasureScheme coding, SiteReplicas sites) {
+      return new Kind(coding.shards(), SiteErasureCoding.of(coding, sites));
     }
 
     /// How many fragments lie at which sites.
-    public SiteCopies shares() {
-      return bound.map(BoundCoding::shares).orElse(SiteCopies.ANYWHERE);
+    public SiteReplicas shares() {
+      return bound.map(SiteErasureCoding::shares).orElse(SiteReplicas.ANYWHERE);
     }
 
     /// Of the groups of one stripe.
@@ -92,7 +92,7 @@ public final class Stripes {
   /// Groups of the same kind stand in for each other when nodes get their share of them: those of
   /// as many copies, or of stripes with as many fragments.
   int kind(PlacementGroup group) {
-    return group.striped() ? -groups(group).size() : group.copies();
+    return group.striped() ? -groups(group).size() : group.replicas();
   }
 
   /// The groups of each stripe.
@@ -130,7 +130,7 @@ public final class Stripes {
 
   /// Every stripe of a kind as one group, so that more are planned beside them.
   public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, Kind kind) {
-    SiteCopies shares = kind.shares();
+    SiteReplicas shares = kind.shares();
     return of(groups).stream().filter(kind::has).map(stripe -> asGroup(stripe).at(shares)).toList();
   }
 
@@ -149,8 +149,8 @@ public final class Stripes {
   ///
   /// @param site of a node
   public static List<PlacementGroup> movedTo(
-      List<PlacementGroup> stripe, BoundCoding next, IntFunction<String> site) {
-    List<String> free = new ArrayList<>(next.shares().ofCopies());
+      List<PlacementGroup> stripe, SiteErasureCoding next, IntFunction<String> site) {
+    List<String> free = new ArrayList<>(next.shares().ofReplicas());
     SortedMap<Integer, PlacementGroup> moved = new TreeMap<>();
     List<Function<PlacementGroup, Stream<String>>> wishes =
         List.of(

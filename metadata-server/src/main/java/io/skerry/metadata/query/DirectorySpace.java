@@ -33,7 +33,7 @@ public record DirectorySpace(int namespace, FindQuota below) {
     return new Space(
         whole.capacityBytes(),
         whole.freeBytes(),
-        whole.copies(),
+        whole.replicas(),
         nearest.inodes(),
         nearest.bytes(),
         new Namespace.Quota(limit(nearest.bytes(), bytes), limit(nearest.inodes(), inodes)));

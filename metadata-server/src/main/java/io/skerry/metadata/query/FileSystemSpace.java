@@ -7,7 +7,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +20,7 @@ public record FileSystemSpace(int namespace) {
   public record Space(
       long capacityBytes,
       long freeBytes,
-      int copies,
+      int replicas,
       long inodes,
       long usedBytes,
       Namespace.Quota quota) {}
@@ -38,11 +38,11 @@ public record FileSystemSpace(int namespace) {
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
             .filter(node -> members.contains(node.id()))
             .toList();
-    SiteCopies sites = row.policy().sites();
+    SiteReplicas sites = row.policy().sites();
     return new Space(
         usable(nodes, sites, node -> node.space().capacityBytes()),
         usable(nodes, sites, node -> node.up() ? node.space().freeBytes() : 0),
-        row.policy().copies(),
+        row.policy().replicas(),
         count(state, Counter.Kind.INODES_LIVE),
         count(state, Counter.Kind.BYTES_LIVE),
         row.quota());
@@ -50,7 +50,7 @@ public record FileSystemSpace(int namespace) {
 
   /// Where copies are bound to sites, the one with least for each of its copies decides. One that
   /// has nothing, as when it is down, does not: writes go on without it.
-  private static long usable(List<Node> nodes, SiteCopies sites, ToLongFunction<Node> bytes) {
+  private static long usable(List<Node> nodes, SiteReplicas sites, ToLongFunction<Node> bytes) {
     if (sites.anywhere()) {
       return nodes.stream().mapToLong(bytes).sum();
     }
@@ -61,7 +61,7 @@ public record FileSystemSpace(int namespace) {
               / sites.at(site);
       each = each == 0 || (there > 0 && there < each) ? there : each;
     }
-    return each * sites.ofCopies().size();
+    return each * sites.ofReplicas().size();
   }
 
   private long count(StateReader state, Counter.Kind kind) {

@@ -4,9 +4,9 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.lock.FileLocks;
-import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /// Who would keep an owner from having a lock.
-public record FindLock(Caller caller, FileTarget target, LockWish wish) {
+public record FindLock(Caller caller, FileTarget target, LockRequest wish) {
   /// A lock that stands against it.
   ///
   /// @param principal whose it is; empty if its session is just ending
@@ -36,7 +36,7 @@ public record FindLock(Caller caller, FileTarget target, LockWish wish) {
   ///
   /// @throws RejectedException if not
   public Inode file(StateReader state) throws RejectedException {
-    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
     FileLocks.requireRight(state, caller, target, file, wish);
     return file;
   }

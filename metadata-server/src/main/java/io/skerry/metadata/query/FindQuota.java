@@ -4,7 +4,7 @@ import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.rules.quota.RecountWalk;
+import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -28,7 +28,8 @@ public record FindQuota(Caller caller, FileTarget target) {
             .get(Inode.key(inode.namespace(), directory))
             .map(found -> found.extras().name())
             .orElse("");
-    boolean counting = RecountWalk.scannedDirectory(state, inode.namespace()) == directory.value();
+    boolean counting =
+        QuotaScanWalk.scannedDirectory(state, inode.namespace()) == directory.value();
     return state
         .get(DirectoryQuota.key(inode.namespace(), directory))
         .map(row -> new Found(row, name, counting));

@@ -18,16 +18,16 @@ import java.util.Optional;
 /// @param after number of the last event that the caller has seen
 /// @param limit events of the answer
 public record FollowFeed(Caller caller, int namespace, InodeId root, long after, int limit) {
-  public static final int LIMIT_MAX = 4_096;
+  public static final int MAX_LIMIT = 4_096;
 
   /// Batches that are fetched at once.
   private static final int PAGE = 16;
 
   /// Events that one call looks at, seen by the caller or not.
-  private static final int LOOKED_MAX = 20_000;
+  private static final int MAX_LOOKED = 20_000;
 
   /// Of the paths of one answer, in UTF-16; one path may have a hundred thousand.
-  private static final int CHARACTERS_MAX = 1 << 20;
+  private static final int MAX_CHARACTERS = 1 << 20;
 
   /// An event as the caller sees it.
   ///
@@ -63,11 +63,11 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
               + ", not what follows "
               + after);
     }
-    FeedSight sight = new FeedSight(state, caller, namespace, root);
+    FeedAccessFilter sight = new FeedAccessFilter(state, caller, namespace, root);
     boolean there = sight.requireRoot();
-    Found seen = new Found(Math.clamp(limit, 1, LIMIT_MAX));
+    Found seen = new Found(Math.clamp(limit, 1, MAX_LIMIT));
     long last = after;
-    long end = Math.min(extent.last(), after + LOOKED_MAX);
+    long end = Math.min(extent.last(), after + MAX_LOOKED);
     while (last < end && !seen.enough()) {
       List<FeedBatch> page = state.scan(FeedBatch.after(namespace, last), PAGE);
       if (page.isEmpty()) {
@@ -116,12 +116,12 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     }
 
     boolean enough() {
-      return ended || events.size() >= wanted || characters >= CHARACTERS_MAX;
+      return ended || events.size() >= wanted || characters >= MAX_CHARACTERS;
     }
   }
 
   /// Goes through a batch from behind an event on; answers the number of the last one looked at.
-  private long look(FeedSight.Glance glance, FeedBatch batch, long from, Found seen)
+  private long look(FeedAccessFilter.Glance glance, FeedBatch batch, long from, Found seen)
       throws RejectedException {
     long number = from;
     while (number < batch.last() && !seen.enough()) {
@@ -137,7 +137,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   }
 
   private static Optional<Seen> seen(
-      FeedSight.Glance glance, FeedBatch batch, Event event, long number) {
+      FeedAccessFilter.Glance glance, FeedBatch batch, Event event, long number) {
     Optional<Way> place = glance.way(event, event.place());
     Optional<Way> from = glance.way(event, event.from());
     if (place.isPresent()) {

@@ -23,7 +23,7 @@ import java.util.Optional;
 /// @param namesOnly whether nobody looks at the attributes
 public record ListDirectory(
     Caller caller, FileTarget target, Optional<Name> after, int limit, boolean namesOnly) {
-  public static final int LIMIT_MAX = 4096;
+  public static final int MAX_LIMIT = 4096;
 
   /// One that shows attributes.
   public ListDirectory(Caller caller, FileTarget target, Optional<Name> after, int limit) {
@@ -56,7 +56,7 @@ public record ListDirectory(
 
   /// The same for all who may list that directory.
   public Page page(StateReader state, Inode directory) {
-    int wanted = Math.max(1, Math.min(limit, LIMIT_MAX));
+    int wanted = Math.max(1, Math.min(limit, MAX_LIMIT));
     RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
     RowRange<Dentry> range =
         after.isEmpty()

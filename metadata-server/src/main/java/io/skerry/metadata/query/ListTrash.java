@@ -2,8 +2,8 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Trashed;
-import io.skerry.metadata.rules.inode.TrashRights;
+import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
@@ -17,16 +17,16 @@ import java.util.Optional;
 /// @param before only what came into the trash before the thing with this number
 /// @param limit things on the page, at most {@link #LIMIT_MAX}
 public record ListTrash(Caller caller, int namespace, String path, long before, int limit) {
-  public static final int LIMIT_MAX = 1_000;
+  public static final int MAX_LIMIT = 1_000;
 
   /// Things that one page looks at, the caller's or not: some tens of milliseconds.
-  private static final int EXAMINED_MAX = 8 * LIMIT_MAX;
+  private static final int MAX_EXAMINED = 8 * MAX_LIMIT;
 
   /// Something in the trash.
   ///
   /// @param path where it was, each name behind a slash; the name alone if its directory is gone
   /// @param inPlace whether it can get its old name again: its directory is there
-  public record Found(Trashed row, Inode inode, String path, boolean inPlace) {}
+  public record Found(TrashedInode row, Inode inode, String path, boolean inPlace) {}
 
   /// @param next where the next page begins: `before`; 0 if there is none
   public record Page(List<Found> found, long next) {}
@@ -34,13 +34,14 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
   public Page answer(StateReader state) {
     long gone = counted(state, Counter.Kind.TRASH_GONE);
     long high = Math.min(before - 1, counted(state, Counter.Kind.TRASH));
-    long end = Math.max(gone, high - EXAMINED_MAX);
-    int wanted = Math.max(1, Math.min(limit, LIMIT_MAX));
-    TrashRights rights = new TrashRights(state, caller, namespace);
+    long end = Math.max(gone, high - MAX_EXAMINED);
+    int wanted = Math.max(1, Math.min(limit, MAX_LIMIT));
+    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
     List<Found> found = new ArrayList<>();
     while (high > end) {
-      long low = Math.max(end, high - LIMIT_MAX);
-      for (Trashed row : state.scan(Trashed.after(namespace, low), (int) (high - low)).reversed()) {
+      long low = Math.max(end, high - MAX_LIMIT);
+      for (TrashedInode row :
+          state.scan(TrashedInode.after(namespace, low), (int) (high - low)).reversed()) {
         if (row.number() > high) {
           continue; // there are fewer than numbers
         }
@@ -54,16 +55,16 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
     return new Page(found, high > gone ? high + 1 : 0);
   }
 
-  private Optional<Found> look(StateReader state, TrashRights rights, Trashed row) {
-    Optional<TrashRights.Way> way = rights.way(row);
+  private Optional<Found> look(StateReader state, TrashPermissions rights, TrashedInode row) {
+    Optional<TrashPermissions.Way> way = rights.way(row);
     String place =
-        way.flatMap(TrashRights.Way::path)
+        way.flatMap(TrashPermissions.Way::path)
             .map(directory -> directory + "/" + row.name())
             .orElse(row.name().value());
     if (!path.isEmpty() && !place.equals(path) && !place.startsWith(path + "/")) {
       return Optional.empty();
     }
-    boolean inPlace = way.filter(TrashRights.Way::inPlace).isPresent();
+    boolean inPlace = way.filter(TrashPermissions.Way::inPlace).isPresent();
     return state
         .get(Inode.key(namespace, row.inode()))
         .filter(inode -> rights.sees(row, inode))

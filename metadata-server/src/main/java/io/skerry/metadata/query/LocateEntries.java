@@ -4,21 +4,21 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.SealedLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// A page of a directory, and in which chunks the contents of its files lie (ADR 0122).
 ///
-/// @param extentsMax the page ends with the file that makes so many; of a file with more nothing is
+/// @param maxExtents the page ends with the file that makes so many; of a file with more nothing is
 ///   said
-public record LocateEntries(ListDirectory listing, int extentsMax) {
+public record LocateEntries(ListDirectory listing, int maxExtents) {
   /// The next bytes of a file.
   ///
   /// @param chunk or fragment; empty for a hole
@@ -35,7 +35,7 @@ public record LocateEntries(ListDirectory listing, int extentsMax) {
         state.get(Namespace.key(directory.namespace())).orElseThrow().policy().blockBytes();
     List<Optional<List<Run>>> contents = new ArrayList<>();
     int read = 0;
-    while (contents.size() < page.entries().size() && read < extentsMax) {
+    while (contents.size() < page.entries().size() && read < maxExtents) {
       Inode file = page.entries().get(contents.size()).inode();
       if (file.type() != FileType.REGULAR
           || file.size() == 0
@@ -43,10 +43,10 @@ public record LocateEntries(ListDirectory listing, int extentsMax) {
         contents.add(Optional.of(List.of()));
         continue;
       }
-      List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), extentsMax + 1);
+      List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
       read += extents.size();
       contents.add(
-          extents.size() > extentsMax
+          extents.size() > maxExtents
               ? Optional.empty()
               : Optional.of(runs(state, extents, file.size(), blockBytes)));
     }
@@ -65,7 +65,7 @@ public record LocateEntries(ListDirectory listing, int extentsMax) {
       at = Math.min(extent.end(), size);
       Chunk chunk = OpenForRead.toRead(state, extent.chunk());
       if (chunk.placeless() && chunk.coded().isPresent()) {
-        runs.addAll(inFragments(state, chunk, extent.chunkOffset(), at - begin, blockBytes));
+        runs.addAll(inShards(state, chunk, extent.chunkOffset(), at - begin, blockBytes));
       } else {
         add(runs, at - begin, Optional.of(chunk));
       }
@@ -74,17 +74,17 @@ public record LocateEntries(ListDirectory listing, int extentsMax) {
     return runs;
   }
 
-  private static List<Run> inFragments(
+  private static List<Run> inShards(
       StateReader state, Chunk chunk, long from, long length, int blockBytes) {
     Chunk.Coded coded = chunk.coded().orElseThrow();
-    int blocks = SealedLayout.blocks(chunk.length(), blockBytes);
+    int blocks = BlockLayout.blocks(chunk.length(), blockBytes);
     List<Run> runs = new ArrayList<>();
-    for (Chunk fragment : CodedChunks.fragments(state, chunk)) {
-      int number = coded.number(fragment.id());
+    for (Chunk shard : ErasureCodedChunks.shards(state, chunk)) {
+      int number = coded.number(shard.id());
       if (number < coded.coding().data()) {
         long begin = (long) coded.coding().firstBlock(blocks, number) * blockBytes;
         long end = (long) coded.coding().firstBlock(blocks, number + 1) * blockBytes;
-        add(runs, Math.min(end, from + length) - Math.max(begin, from), Optional.of(fragment));
+        add(runs, Math.min(end, from + length) - Math.max(begin, from), Optional.of(shard));
       }
     }
     return runs;

@@ -17,7 +17,7 @@ import java.util.Optional;
 ///
 /// @param rights that the caller must have to it, or the query is refused, as by access(2)
 public record Lookup(Caller caller, FileTarget target, int rights) {
-  private static final int SIBLINGS_MAX = 1_000;
+  private static final int MAX_SIBLINGS = 1_000;
 
   /// One for whom it is enough to get there.
   public Lookup(Caller caller, FileTarget target) {
@@ -38,14 +38,14 @@ public record Lookup(Caller caller, FileTarget target, int rights) {
   public Optional<Siblings> siblings(StateReader state) {
     try {
       Optional<Inode> found = new PathWalk(state, caller).missingIn(target);
-      if (found.isEmpty() || state.get(found.get().key()).orElseThrow().children() > SIBLINGS_MAX) {
+      if (found.isEmpty() || state.get(found.get().key()).orElseThrow().children() > MAX_SIBLINGS) {
         return Optional.empty();
       }
       Inode directory = found.get();
       Permissions.requireAccess(state, caller, directory, Permissions.READ);
       List<Dentry> all =
-          state.scan(Dentry.of(directory.namespace(), directory.id()), SIBLINGS_MAX + 1);
-      return all.size() > SIBLINGS_MAX
+          state.scan(Dentry.of(directory.namespace(), directory.id()), MAX_SIBLINGS + 1);
+      return all.size() > MAX_SIBLINGS
           ? Optional.empty()
           : Optional.of(new Siblings(directory.id(), all.stream().map(Dentry::name).toList()));
     } catch (RejectedException e) {

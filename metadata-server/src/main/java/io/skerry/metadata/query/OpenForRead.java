@@ -9,17 +9,17 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.extent.ExtentSearch;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,22 +31,22 @@ import java.util.TreeMap;
 /// @param held whether the caller has come to the file before and named it by its number: the way
 ///   there is not walked again, but the file must still let the caller read
 /// @param fromOffset extents that end at or before it are left out
-/// @param extentsMax at most {@link #EXTENTS_MAX}
+/// @param maxExtents at most {@link #EXTENTS_MAX}
 /// @param expectedVersion not 0: refuse with VERSION_CONFLICT when the content has changed
 public record OpenForRead(
     Caller caller,
     FileTarget target,
     boolean held,
     long fromOffset,
-    int extentsMax,
+    int maxExtents,
     long expectedVersion) {
-  public static final int EXTENTS_MAX = 4096;
+  public static final int MAX_EXTENTS = 4096;
 
   /// Contents that one answer brings along; of a file joined from many small ones the rest follows.
-  static final int INLINE_BYTES_MAX = 1 << 20;
+  static final int MAX_INLINE_BYTES = 1 << 20;
 
   /// Chunks, fragments counted, of one answer; a client may say of as many that it reads them.
-  private static final int CHUNKS_MAX = EXTENTS_MAX - Coding.FRAGMENTS_MAX;
+  private static final int MAX_CHUNKS = MAX_EXTENTS - ErasureScheme.MAX_SHARDS;
 
   public OpenForRead {
     if (held && !target.names().isEmpty()) {
@@ -56,8 +56,8 @@ public record OpenForRead(
 
   /// One that finds its way.
   public OpenForRead(
-      Caller caller, FileTarget target, long fromOffset, int extentsMax, long expectedVersion) {
-    this(caller, target, /* held= */ false, fromOffset, extentsMax, expectedVersion);
+      Caller caller, FileTarget target, long fromOffset, int maxExtents, long expectedVersion) {
+    this(caller, target, /* held= */ false, fromOffset, maxExtents, expectedVersion);
   }
 
   /// A stretch of a file and what opens it.
@@ -87,12 +87,12 @@ public record OpenForRead(
   }
 
   public Content answer(StateReader state) throws RejectedException {
-    Inode file = Kinds.requireRegular(file(state));
+    Inode file = FileTypeChecks.requireRegular(file(state));
     Permissions.require(state, caller, file, Permissions.READ);
     if (expectedVersion != 0 && !file.keeps(expectedVersion)) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    int wanted = Math.max(1, Math.min(extentsMax, EXTENTS_MAX));
+    int wanted = Math.max(1, Math.min(maxExtents, MAX_EXTENTS));
     List<Extent> extents = extents(state, file, wanted + 1);
     boolean more = extents.size() > wanted;
     return content(state, file, more ? extents.subList(0, wanted) : extents, more);
@@ -125,7 +125,7 @@ public record OpenForRead(
     SortedMap<Integer, PlacementGroup> groups = new TreeMap<>();
     int taken = 0;
     int inlineBytes = 0;
-    while (taken < extents.size() && inlineBytes < INLINE_BYTES_MAX && chunks.size() < CHUNKS_MAX) {
+    while (taken < extents.size() && inlineBytes < MAX_INLINE_BYTES && chunks.size() < MAX_CHUNKS) {
       Chunk chunk = toRead(state, extents.get(taken).chunk());
       chunks.put(chunk.id(), chunk);
       if (!keys.containsKey(chunk.fileKey())) {
@@ -134,9 +134,10 @@ public record OpenForRead(
       }
       if (chunk.inline()) {
         InlineBytes bytes = state.get(InlineBytes.key(chunk.id())).orElseThrow();
-        inlineBytes += inline.put(chunk.id(), bytes) == null ? bytes.sealed().length : 0;
+        inlineBytes += inline.put(chunk.id(), bytes) == null ? bytes.encrypted().length : 0;
       }
-      List<Chunk> placed = chunk.placeless() ? CodedChunks.fragments(state, chunk) : List.of(chunk);
+      List<Chunk> placed =
+          chunk.placeless() ? ErasureCodedChunks.shards(state, chunk) : List.of(chunk);
       for (Chunk one : placed) {
         chunks.put(one.id(), one);
         if (!groups.containsKey(one.pg())) {
@@ -161,8 +162,8 @@ public record OpenForRead(
   /// while a fragment is missing, which keeps them.
   static Chunk toRead(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
-    return !chunk.placeless() && CodedChunks.betterThanCopies(state, chunk)
-        ? chunk.withFragments(chunk.coded().orElseThrow(), /* copies= */ false)
+    return !chunk.placeless() && ErasureCodedChunks.betterThanReplicas(state, chunk)
+        ? chunk.withShards(chunk.coded().orElseThrow(), /* copies= */ false)
         : chunk;
   }
 }

@@ -22,7 +22,7 @@ public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<
     Inode inode = new PathWalk(state, caller).resolve(target);
     if (name.isEmpty()) {
       return state.scan(
-          ExtendedAttribute.of(inode.namespace(), inode.id()), ExtendedAttributes.TOTAL_BYTES_MAX);
+          ExtendedAttribute.of(inode.namespace(), inode.id()), ExtendedAttributes.MAX_TOTAL_BYTES);
     }
     ExtendedAttributes.requireName(name.get());
     Permissions.require(state, caller, inode, Permissions.READ);

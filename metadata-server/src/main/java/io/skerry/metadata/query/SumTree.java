@@ -19,12 +19,12 @@ import java.util.Optional;
 /// it, a bounded number of entries at a time. Each piece is of one moment.
 ///
 /// @param counted names that lead from the tree to the last entry of the piece before; none: begins
-/// @param entriesMax entries of a piece
-public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int entriesMax) {
+/// @param maxEntries entries of a piece
+public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int maxEntries) {
   private static final int PAGE = 256;
 
   /// Directories on the way that keep a page of entries in memory; those above read theirs again.
-  private static final int PAGES_MAX = 32;
+  private static final int MAX_PAGES = 32;
 
   private static final int LIST = Permissions.READ | Permissions.EXECUTE;
 
@@ -99,7 +99,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int en
           continue;
         }
         count(child(next.get()));
-        if (++entries >= entriesMax) {
+        if (++entries >= maxEntries) {
           break;
         }
       }
@@ -126,7 +126,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int en
     }
 
     private void descend(Level level) {
-      if (levels.size() >= PAGES_MAX) {
+      if (levels.size() >= MAX_PAGES) {
         levels.getLast().page.clear();
       }
       levels.addLast(level);

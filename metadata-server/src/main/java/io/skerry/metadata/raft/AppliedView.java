@@ -3,7 +3,7 @@ package io.skerry.metadata.raft;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.state.Listed;
+import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.store.StoreView;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ record AppliedView(StoreView rows) implements View {
   }
 
   @Override
-  public boolean unchanged(Listed listed) {
+  public boolean unchanged(ListingDependencies listed) {
     return rows.unchanged(listed);
   }
 

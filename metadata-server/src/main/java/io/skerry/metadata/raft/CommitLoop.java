@@ -6,11 +6,11 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.coordination.HoldBook;
-import io.skerry.metadata.coordination.LockWaits;
+import io.skerry.metadata.coordination.LockWaiters;
+import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
-import io.skerry.metadata.coordination.delegation.Flight;
-import io.skerry.metadata.coordination.delegation.Wait;
+import io.skerry.metadata.coordination.delegation.InFlightBatch;
+import io.skerry.metadata.coordination.delegation.RecallWait;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 /// applied here. One entry is in flight at a time; the next batch is executed meanwhile, over the
 /// state as it will be then, and given up if that entry fails (ADR 0061).
 final class CommitLoop implements AutoCloseable {
-  static final int QUEUE_MAX = 8_192;
+  static final int MAX_QUEUE = 8_192;
 
-  static final int ENTRY_BYTES_MAX = 48 << 20;
+  static final int MAX_ENTRY_BYTES = 48 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
   private static final long DECISION_MILLIS = 5_000;
@@ -55,15 +55,15 @@ final class CommitLoop implements AutoCloseable {
   private final GroupIdentity identity;
   private final MetadataStore store;
   private final Node node;
-  private final BatchAnswers answers;
+  private final BatchCompletion responses;
   private final Consumer<Throwable> fatal;
-  private final HoldBook holds;
+  private final OpenFileTable holds;
   private final DelegationTable delegations;
-  private final LockWaits locks;
-  private final Parking parking;
-  private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
-  private final LoopMeter meter = new LoopMeter();
-  private final Gathering gathering = new Gathering();
+  private final LockWaiters locks;
+  private final ParkedCommands parking;
+  private final BlockingQueue<PendingCommand> queue = new LinkedBlockingQueue<>(MAX_QUEUE);
+  private final CommitLoopMetrics meter = new CommitLoopMetrics();
+  private final GroupCommitDelay gathering = new GroupCommitDelay();
   private final Thread thread;
 
   /// What the last batch knew of nodes and placement groups, which only batches of this loop change
@@ -79,16 +79,16 @@ final class CommitLoop implements AutoCloseable {
   private volatile boolean closed;
 
   /// An entry on its way through the log.
-  private record Entry(Draft draft, Proposal proposal, int bytes, long proposedNanos) {}
+  private record Entry(PendingBatch draft, Proposal proposal, int bytes, long proposedNanos) {}
 
   /// What the leader has in memory of clients that wait or are waited for.
-  record Waiters(DelegationTable delegations, LockWaits locks) {}
+  record Waiters(DelegationTable delegations, LockWaiters locks) {}
 
   /// @param replies where answers are completed; dependants of the answers run there
   CommitLoop(
       GroupIdentity identity,
       MetadataStore store,
-      HoldBook holds,
+      OpenFileTable holds,
       Waiters waiters,
       Node node,
       Executor replies,
@@ -98,9 +98,9 @@ final class CommitLoop implements AutoCloseable {
     this.holds = holds;
     this.delegations = waiters.delegations();
     this.locks = waiters.locks();
-    this.parking = new Parking(delegations, identity.group());
+    this.parking = new ParkedCommands(delegations, identity.group());
     this.node = node;
-    this.answers = new BatchAnswers(identity, store, locks, replies);
+    this.responses = new BatchCompletion(identity, store, locks, replies);
     this.fatal = fatal;
     this.thread = Thread.ofPlatform().daemon().name("commit-" + identity.group()).start(this::run);
   }
@@ -136,20 +136,20 @@ final class CommitLoop implements AutoCloseable {
   }
 
   /// Queues a command; the caller has made sure that the loop was open. The answer comes once.
-  void submit(Submission submission, Answer answer) {
-    queue(new Waiting(submission, answer));
+  void submit(Submission submission, CommandCallback response) {
+    queue(new PendingCommand(submission, response));
   }
 
-  private void queue(Waiting waiting) {
+  private void queue(PendingCommand waiting) {
     if (!queue.offer(waiting)) {
-      waiting.refuse(ErrorCode.BUSY, QUEUE_MAX + " commands are waiting already");
+      waiting.refuse(ErrorCode.BUSY, MAX_QUEUE + " commands are waiting already");
     } else if (closed) {
       refuseQueued("this server is stopping");
     }
   }
 
   /// What the loop has done so far.
-  LoopMeter meter() {
+  CommitLoopMetrics meter() {
     return meter;
   }
 
@@ -178,7 +178,7 @@ final class CommitLoop implements AutoCloseable {
     try {
       Optional<Entry> ahead = Optional.empty();
       while (!closed) {
-        Optional<Draft> next = ahead.isPresent() ? during(ahead.get()) : awaitCommands();
+        Optional<PendingBatch> next = ahead.isPresent() ? during(ahead.get()) : awaitCommands();
         if (next.isPresent()) {
           gather(next.get());
         }
@@ -196,8 +196,8 @@ final class CommitLoop implements AutoCloseable {
     }
   }
 
-  private Optional<Draft> awaitCommands() throws InterruptedException {
-    Waiting first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+  private Optional<PendingBatch> awaitCommands() throws InterruptedException {
+    PendingCommand first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
     if (first == null) {
       store.write(); // in a group at rest no later entry would
       return Optional.empty();
@@ -205,17 +205,18 @@ final class CommitLoop implements AutoCloseable {
     return join(Optional.empty(), first);
   }
 
-  private Optional<Draft> join(Optional<Draft> present, Waiting first) {
-    Optional<Draft> draft = more(present, Optional.empty(), new ArrayDeque<>(List.of(first)));
+  private Optional<PendingBatch> join(Optional<PendingBatch> present, PendingCommand first) {
+    Optional<PendingBatch> draft =
+        more(present, Optional.empty(), new ArrayDeque<>(List.of(first)));
     return draft.isEmpty() ? draft : more(draft, Optional.empty(), queue);
   }
 
   /// Lets those who were just answered join a batch, if they come soon.
-  private void gather(Draft draft) throws InterruptedException {
+  private void gather(PendingBatch draft) throws InterruptedException {
     try {
       while (!draft.full() && !draft.late()) {
-        long patience = gathering.patienceNanos(draft.requests(), System.nanoTime());
-        Waiting next = patience == 0 ? null : queue.poll(patience, TimeUnit.NANOSECONDS);
+        long timeout = gathering.timeoutNanos(draft.requests(), System.nanoTime());
+        PendingCommand next = timeout == 0 ? null : queue.poll(timeout, TimeUnit.NANOSECONDS);
         if (next == null) {
           break;
         }
@@ -233,8 +234,8 @@ final class CommitLoop implements AutoCloseable {
   /// which must not run ahead of the log, goes on waiting.
   ///
   /// @return what can be proposed now
-  private Optional<Draft> during(Entry ahead) throws InterruptedException {
-    Optional<Draft> draft = Optional.empty();
+  private Optional<PendingBatch> during(Entry ahead) throws InterruptedException {
+    Optional<PendingBatch> draft = Optional.empty();
     int commands = ahead.draft().executed().size();
     long look = commands > 1 || commandsBefore > 1 ? LOOK_MICROS : LOOK_ALONE_MICROS;
     commandsBefore = commands;
@@ -242,11 +243,11 @@ final class CommitLoop implements AutoCloseable {
       while (!ahead.proposal().decidedWithin(look)) {
         long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ahead.proposedNanos());
         if (waited > DECISION_MILLIS) {
-          String why = "no majority has answered for " + waited + " ms";
-          answers.refuse(ahead.draft().executed(), ErrorCode.RETRY, why);
-          draft.ifPresent(it -> giveUp(it, why));
+          String reason = "no majority has answered for " + waited + " ms";
+          responses.refuse(ahead.draft().executed(), ErrorCode.RETRY, reason);
+          draft.ifPresent(it -> giveUp(it, reason));
           draft = Optional.empty();
-          refuseQueued(why);
+          refuseQueued(reason);
         } else {
           int before = size(draft);
           draft = more(draft, Optional.of(ahead), queue);
@@ -255,7 +256,7 @@ final class CommitLoop implements AutoCloseable {
         look = Math.min(2 * look, TimeUnit.MILLISECONDS.toMicros(POLL_MILLIS));
       }
     } catch (InterruptedException e) {
-      answers.refuse(ahead.draft().executed(), ErrorCode.RETRY, "this server is stopping");
+      responses.refuse(ahead.draft().executed(), ErrorCode.RETRY, "this server is stopping");
       draft.ifPresent(it -> giveUp(it, "this server is stopping"));
       throw e;
     }
@@ -266,38 +267,41 @@ final class CommitLoop implements AutoCloseable {
     }
     long now = System.nanoTime();
     long flight = now - ahead.proposedNanos();
-    gathering.applied(ahead.draft().requests(), draft.map(Draft::requests).orElse(0), flight, now);
+    gathering.applied(
+        ahead.draft().requests(), draft.map(PendingBatch::requests).orElse(0), flight, now);
     meter.batch(
-        new LoopMeter.Batch(
+        new CommitLoopMetrics.Batch(
             ahead.draft().executed().size(),
             ahead.bytes(),
             ahead.draft().waitingNanos(),
             ahead.draft().executionNanos(),
             flight));
-    return draft.filter(Draft::late).isPresent() ? draft : more(draft, Optional.empty(), queue);
+    return draft.filter(PendingBatch::late).isPresent()
+        ? draft
+        : more(draft, Optional.empty(), queue);
   }
 
-  private static int size(Optional<Draft> draft) {
+  private static int size(Optional<PendingBatch> draft) {
     return draft.map(it -> it.executed().size()).orElse(0);
   }
 
   /// Lets commands that wait join a batch; begins one if there is none yet and it can be done.
   ///
   /// @param ahead an entry that may not be applied yet
-  private Optional<Draft> more(
-      Optional<Draft> present, Optional<Entry> ahead, Queue<Waiting> waiting) {
+  private Optional<PendingBatch> more(
+      Optional<PendingBatch> present, Optional<Entry> ahead, Queue<PendingCommand> waiting) {
     if (waiting.isEmpty()) {
       return present;
     }
-    Optional<Draft> draft = present.isPresent() ? present : draft(ahead, waiting);
+    Optional<PendingBatch> draft = present.isPresent() ? present : draft(ahead, waiting);
     draft.ifPresent(it -> it.execute(waiting, blocked -> park(blocked, it.flight().blocked())));
     return draft;
   }
 
-  private Optional<Draft> draft(Optional<Entry> ahead, Queue<Waiting> waiting) {
+  private Optional<PendingBatch> draft(Optional<Entry> ahead, Queue<PendingCommand> waiting) {
     long term = openTerm;
     if (term == 0) {
-      Waiting first = waiting.poll();
+      PendingCommand first = waiting.poll();
       if (first != null) {
         first.refuse(ErrorCode.RETRY, "this server no longer leads the group");
       }
@@ -321,12 +325,13 @@ final class CommitLoop implements AutoCloseable {
       view.close();
       return Optional.empty();
     }
-    Flight flight = delegations.flight();
+    InFlightBatch flight = delegations.flight();
     Optional<ClusterMap> known = mapTerm == term ? map : Optional.empty();
-    return Optional.of(new Draft(term, view, new Batch(below.get(), holds, known, flight), flight));
+    return Optional.of(
+        new PendingBatch(term, view, new Batch(below.get(), holds, known, flight), flight));
   }
 
-  private Optional<Entry> propose(Draft draft) {
+  private Optional<Entry> propose(PendingBatch draft) {
     map = draft.batch().unchangedMap();
     mapTerm = draft.term();
     if (draft.executed().isEmpty()) {
@@ -342,23 +347,23 @@ final class CommitLoop implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.error("{}: a batch of {} commands failed", identity, draft.executed().size(), e);
       draft.flight().over();
-      answers.refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
+      responses.refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
       return Optional.empty();
     }
-    Proposal proposal = answers.whenDecided(draft, changes);
+    Proposal proposal = responses.whenDecided(draft, changes);
     long proposed = System.nanoTime();
     node.apply(new Task(ByteBuffer.wrap(entry), proposal, draft.term()));
     return Optional.of(new Entry(draft, proposal, entry.length, proposed));
   }
 
   /// Of a batch that was not proposed nothing is left.
-  private void giveUp(Draft draft, String why) {
+  private void giveUp(PendingBatch draft, String reason) {
     draft.flight().over();
     draft.close();
-    answers.refuse(draft.executed(), ErrorCode.RETRY, why);
+    responses.refuse(draft.executed(), ErrorCode.RETRY, reason);
   }
 
-  private void park(Waiting waiting, Wait wait) {
+  private void park(PendingCommand waiting, RecallWait wait) {
     if (!parking.park(wait, waiting.queuedNanos(), () -> queue(waiting))) {
       waiting.refuse(ErrorCode.RETRY, "clients still have in memory what this would change");
     }
@@ -366,15 +371,15 @@ final class CommitLoop implements AutoCloseable {
 
   private static byte[] encode(LogEntryCodec.Entry changes) {
     byte[] entry = LogEntryCodec.encode(changes);
-    if (entry.length > ENTRY_BYTES_MAX) {
+    if (entry.length > MAX_ENTRY_BYTES) {
       throw new IllegalStateException("an entry of " + entry.length + " bytes cannot be sent");
     }
     return entry;
   }
 
   private void refuseQueued(String message) {
-    List<Waiting> waiting = new ArrayList<>();
+    List<PendingCommand> waiting = new ArrayList<>();
     queue.drainTo(waiting);
-    answers.refuseWaiting(waiting, message);
+    responses.refuseWaiting(waiting, message);
   }
 }

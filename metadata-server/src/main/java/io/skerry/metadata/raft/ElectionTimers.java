@@ -17,10 +17,10 @@ import java.util.function.BooleanSupplier;
 @SPI(priority = 1)
 public final class ElectionTimers extends DefaultRaftTimerFactory {
   /// JRaft knows one factory for the whole JVM, and asks it while a node is initialised.
-  private static final ScopedValue<Succession> OF_NODE = ScopedValue.newInstance();
+  private static final ScopedValue<LeadershipTransfer> OF_NODE = ScopedValue.newInstance();
 
   /// Initialises a node.
-  static boolean with(Succession succession, BooleanSupplier init) {
+  static boolean with(LeadershipTransfer succession, BooleanSupplier init) {
     return ScopedValue.where(OF_NODE, succession).call(init::getAsBoolean);
   }
 
@@ -29,7 +29,7 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
     return new ByTurns(super.getElectionTimer(shared, name), OF_NODE.get());
   }
 
-  private record ByTurns(Timer timer, Succession succession) implements Timer {
+  private record ByTurns(Timer timer, LeadershipTransfer succession) implements Timer {
     @Override
     public Timeout newTimeout(TimerTask task, long byChance, TimeUnit unit) {
       Look look = new Look(this, task, Duration.of(byChance, unit.toChronoUnit()));
@@ -58,13 +58,13 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
     }
 
     void schedule() {
-      Succession succession = timer.succession();
+      LeadershipTransfer succession = timer.succession();
       Duration delay = succession.turns().next(succession.silence()).orElse(byChance);
       timer.timer().newTimeout(this::due, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
     }
 
     private void due(Timeout unused) throws Exception {
-      Succession succession = timer.succession();
+      LeadershipTransfer succession = timer.succession();
       if (!decided.get()
           && (!succession.turns().begun(succession.silence()) || succession.loneVote().barred())) {
         schedule();

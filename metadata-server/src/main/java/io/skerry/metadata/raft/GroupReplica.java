@@ -8,13 +8,13 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.coordination.HoldBook;
-import io.skerry.metadata.coordination.LockWaits;
+import io.skerry.metadata.coordination.LockWaiters;
+import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.model.OutcomeRecord;
-import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.ClockReading;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
-import io.skerry.metadata.raft.lease.Moment;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import io.skerry.metadata.store.MetadataStore;
@@ -45,14 +45,14 @@ public final class GroupReplica implements AutoCloseable {
   private final MetadataStore store;
   private final Node node;
   private final ReplicaEvents events;
-  private final HoldBook holds;
+  private final OpenFileTable holds;
   private final DelegationTable delegations;
-  private final LockWaits lockWaits = new LockWaits();
+  private final LockWaiters lockWaits = new LockWaiters();
   private final CommitLoop loop;
   private final DiskReserve reserve;
-  private final LeaseBook lease;
+  private final LeaderLeaseTracker lease;
   private final ReadBarrier barrier;
-  private final Succession succession;
+  private final LeadershipTransfer succession;
   private volatile boolean closed;
 
   private GroupReplica(GroupSettings settings, GroupIdentity identity, MetadataStore store) {
@@ -60,7 +60,8 @@ public final class GroupReplica implements AutoCloseable {
     this.store = store;
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node);
-    this.holds = new HoldBook(Duration.ofMillis(settings.holdMillis()), RunningTime::nanos);
+    this.holds =
+        new OpenFileTable(Duration.ofMillis(settings.holdMillis()), PauseAwareClock::nanos);
     this.delegations = new DelegationTable(System::nanoTime, events.replies(), HeapBudget.bytes());
     CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaits);
     this.loop =
@@ -68,7 +69,7 @@ public final class GroupReplica implements AutoCloseable {
     this.reserve = new DiskReserve(settings.directory(), settings.minFreeBytes());
     this.lease = lease(settings);
     this.barrier = new ReadBarrier(node, lease);
-    this.succession = new Succession(settings, node, events, loop, lease);
+    this.succession = new LeadershipTransfer(settings, node, events, loop, lease);
     events.attach(loop, lease);
   }
 
@@ -85,7 +86,7 @@ public final class GroupReplica implements AutoCloseable {
     boolean started = false;
     try {
       RaftFiles.require(settings.directory(), store);
-      LoneVote.barIfNew(settings);
+      SingleVoterGuard.barIfNew(settings);
       GroupReplica replica = new GroupReplica(settings, identity, store);
       replica.join(identity, transport);
       started = true;
@@ -167,7 +168,7 @@ public final class GroupReplica implements AutoCloseable {
     CompletableFuture<Committed> future = new CompletableFuture<>();
     submit(
         submission,
-        new Answer() {
+        new CommandCallback() {
           @Override
           public void committed(Committed committed, View view) {
             future.complete(committed);
@@ -182,16 +183,17 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// The same for a caller that does not wait: the answer comes within seconds, whatever happens.
-  public void submit(Submission submission, Answer answer) {
+  public void submit(Submission submission, CommandCallback response) {
     if (!loop.open()) {
-      answer.refused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
+      response.refused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
     } else if (reserve.low()
         && !settings.takenWhenFull().test(submission)
         && !answered(submission)) {
-      String why = "the metadata server's disk is full; only deletions are taken (skerry health)";
-      answer.refused(refusal(ErrorCode.NO_SPACE, why));
+      String reason =
+          "the metadata server's disk is full; only deletions are taken (skerry health)";
+      response.refused(refusal(ErrorCode.NO_SPACE, reason));
     } else {
-      loop.submit(submission, answer);
+      loop.submit(submission, response);
     }
   }
 
@@ -212,7 +214,7 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// How another replica comes to lead.
-  public Succession succession() {
+  public LeadershipTransfer succession() {
     return succession;
   }
 
@@ -231,7 +233,7 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// What clients have open, while this replica leads.
-  public HoldBook holds() {
+  public OpenFileTable holds() {
     return holds;
   }
 
@@ -241,12 +243,12 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Who waits for locks, while this replica leads.
-  public LockWaits lockWaits() {
+  public LockWaiters lockWaits() {
     return lockWaits;
   }
 
   /// Who waits for events of change feeds here.
-  public FeedWaits feedWaits() {
+  public FeedWaiters feedWaits() {
     return events.feedWaits();
   }
 
@@ -256,7 +258,7 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// What the commit loop has done while this replica led.
-  public LoopMeter meter() {
+  public CommitLoopMetrics meter() {
     return loop.meter();
   }
 
@@ -279,8 +281,8 @@ public final class GroupReplica implements AutoCloseable {
   /// waiting.
   public Optional<View> recentView(Duration age) {
     Optional<View> now = leasedView();
-    Duration patience = Duration.ofMillis(settings.readTimeoutMillis());
-    return now.isEmpty() && !closed && barrier.passed(standing(loop.term()), age, patience)
+    Duration timeout = Duration.ofMillis(settings.readTimeoutMillis());
+    return now.isEmpty() && !closed && barrier.passed(standing(loop.term()), age, timeout)
         ? Optional.of(appliedView())
         : now;
   }
@@ -343,12 +345,12 @@ public final class GroupReplica implements AutoCloseable {
     events.close();
   }
 
-  private static LeaseBook lease(GroupSettings settings) {
+  private static LeaderLeaseTracker lease(GroupSettings settings) {
     LeaseRules rules = LeaseRules.ofElectionMillis(settings.electionTimeoutMillis());
     // Raft writes the term down before it votes or follows for the first time.
     return Files.exists(settings.directory().resolve(NodeTuning.VOTE))
-        ? new LeaseBook(rules, Moment::now)
-        : LeaseBook.unbound(rules, Moment::now);
+        ? new LeaderLeaseTracker(rules, ClockReading::now)
+        : LeaderLeaseTracker.unbound(rules, ClockReading::now);
   }
 
   private void join(GroupIdentity identity, RaftTransport transport) {
@@ -358,7 +360,7 @@ public final class GroupReplica implements AutoCloseable {
     transport.onUnreadable(
         settings.directory().resolve(NodeTuning.SNAPSHOT), events::renewSnapshot);
     TransportOptions options = new TransportOptions(transport, lease, events::others);
-    LoneVote vote = succession.loneVote();
+    SingleVoterGuard vote = succession.loneVote();
     if (!ElectionTimers.with(
         succession, () -> node.init(NodeTuning.options(settings, options, machine, vote)))) {
       closed = true;
@@ -399,18 +401,19 @@ public final class GroupReplica implements AutoCloseable {
   ///
   /// @param leading the term in which this replica leads and takes commands; 0 if it does not
   private CompletableFuture<View> viewAfterBarrier(long leading) {
-    CompletableFuture<View> answer = new CompletableFuture<>();
+    CompletableFuture<View> response = new CompletableFuture<>();
     if (closed) {
-      answer.completeExceptionally(refusal(ErrorCode.RETRY, "this server is stopping"));
-      return answer;
+      response.completeExceptionally(refusal(ErrorCode.RETRY, "this server is stopping"));
+      return response;
     }
     ReadBarrier.Standing standing = standing(leading);
     if (barrier.passed(standing)) {
-      completeRead(answer, Status.OK());
-      return answer;
+      completeRead(response, Status.OK());
+      return response;
     }
-    barrier.pass(standing, status -> events.replies().execute(() -> completeRead(answer, status)));
-    return answer
+    barrier.pass(
+        standing, status -> events.replies().execute(() -> completeRead(response, status)));
+    return response
         .orTimeout(settings.readTimeoutMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(this::readFailed);
   }
@@ -425,9 +428,9 @@ public final class GroupReplica implements AutoCloseable {
         : refusal(ErrorCode.RETRY, "the leader has not answered in time");
   }
 
-  private void completeRead(CompletableFuture<View> answer, Status status) {
+  private void completeRead(CompletableFuture<View> response, Status status) {
     if (!status.isOk()) {
-      answer.completeExceptionally(
+      response.completeExceptionally(
           refusal(ErrorCode.RETRY, "no read barrier from the leader: " + status.getErrorMsg()));
       return;
     }
@@ -436,10 +439,10 @@ public final class GroupReplica implements AutoCloseable {
       view = appliedView();
     } catch (RuntimeException e) {
       LOG.error("group {}: the state cannot be read", settings.group(), e);
-      answer.completeExceptionally(refusal(ErrorCode.INTERNAL, "the state cannot be read"));
+      response.completeExceptionally(refusal(ErrorCode.INTERNAL, "the state cannot be read"));
       return;
     }
-    if (!answer.complete(view)) {
+    if (!response.complete(view)) {
       view.close(); // the caller did not wait
     }
   }

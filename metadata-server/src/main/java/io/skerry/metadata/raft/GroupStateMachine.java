@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import io.skerry.daemon.runtime.Shortage;
+import io.skerry.daemon.runtime.ResourceExhaustion;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
@@ -123,7 +123,8 @@ final class GroupStateMachine extends StateMachineAdapter {
     } catch (IOException | StoreFailedException e) {
       LOG.error("{}: snapshot failed, the log stays as it is", identity, e);
       // JRaft ends the replica for EIO.
-      RaftError code = Shortage.ofDescriptors(e.getMessage()) ? RaftError.EBUSY : RaftError.EIO;
+      RaftError code =
+          ResourceExhaustion.ofDescriptors(e.getMessage()) ? RaftError.EBUSY : RaftError.EIO;
       done.run(new Status(code, "snapshot failed: %s", e));
       return;
     }

@@ -31,17 +31,17 @@ public final class NodeTuning {
   /// Fetching a large state over a long line takes hours.
   private static final int INSTALL_MILLIS = 12 * 60 * 60 * 1_000;
 
-  private static final int PROCESSORS_MAX = 16;
+  private static final int MAX_PROCESSORS = 16;
   private static final int RPC_THREADS = 6;
   private static final int DISRUPTOR_EVENTS = 2_048;
-  private static final int INFLIGHT_MESSAGES_MAX = 32;
+  private static final int MAX_INFLIGHT_MESSAGES = 32;
   private static final int APPEND_BUFFER_BYTES = 1 << 20;
   private static final int FILE_BLOCK_BYTES = 1 << 20;
 
   /// Entries stay on the heap until they are applied, and may come faster. More than the one entry
   /// that may be undecided: behind that a new leader's first must be taken, or none is ever
   /// applied.
-  private static final long UNAPPLIED_BYTES_MAX = CommitLoop.ENTRY_BYTES_MAX + (8L << 20);
+  private static final long MAX_UNAPPLIED_BYTES = CommitLoop.MAX_ENTRY_BYTES + (8L << 20);
 
   private NodeTuning() {}
 
@@ -52,11 +52,11 @@ public final class NodeTuning {
   /// more is sent than was asked for.
   public static void prepareProcess() {
     // Several pools of JRaft and gRPC have a thread or two for each processor, and fill up at rest.
-    if (Runtime.getRuntime().availableProcessors() > PROCESSORS_MAX) {
+    if (Runtime.getRuntime().availableProcessors() > MAX_PROCESSORS) {
       System.getProperties()
-          .putIfAbsent("jraft.available_processors", Integer.toString(PROCESSORS_MAX));
+          .putIfAbsent("jraft.available_processors", Integer.toString(MAX_PROCESSORS));
       System.getProperties()
-          .putIfAbsent("io.netty.availableProcessors", Integer.toString(PROCESSORS_MAX));
+          .putIfAbsent("io.netty.availableProcessors", Integer.toString(MAX_PROCESSORS));
     }
     System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
     if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
@@ -65,7 +65,10 @@ public final class NodeTuning {
   }
 
   static NodeOptions options(
-      GroupSettings settings, TransportOptions options, GroupStateMachine machine, LoneVote vote) {
+      GroupSettings settings,
+      TransportOptions options,
+      GroupStateMachine machine,
+      SingleVoterGuard vote) {
     Path directory = settings.directory();
     options.setServiceFactory(new Storages(vote, machine));
     options.setFsm(machine);
@@ -116,19 +119,19 @@ public final class NodeTuning {
     options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
     options.setOpenStatistics(false);
     options.setDisruptorBufferSize(DISRUPTOR_EVENTS);
-    options.setMaxReplicatorInflightMsgs(INFLIGHT_MESSAGES_MAX);
+    options.setMaxReplicatorInflightMsgs(MAX_INFLIGHT_MESSAGES);
     options.setMaxAppendBufferSize(APPEND_BUFFER_BYTES);
-    options.setMaxLogsInMemoryBytes(UNAPPLIED_BYTES_MAX);
+    options.setMaxLogsInMemoryBytes(MAX_UNAPPLIED_BYTES);
     options.setMaxByteCountPerRpc(FILE_BLOCK_BYTES);
     return options;
   }
 
   /// As the library makes them, but for the log and the vote.
   private static final class Storages extends DefaultJRaftServiceFactory {
-    private final LoneVote vote;
+    private final SingleVoterGuard vote;
     private final GroupStateMachine machine;
 
-    Storages(LoneVote vote, GroupStateMachine machine) {
+    Storages(SingleVoterGuard vote, GroupStateMachine machine) {
       this.vote = vote;
       this.machine = machine;
     }

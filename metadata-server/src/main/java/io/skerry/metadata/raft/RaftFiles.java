@@ -46,14 +46,14 @@ final class RaftFiles {
   /// Writes down that nobody has been voted for, as the Raft library does at its first election: a
   /// replica that is killed before that must not look like one that has lost its vote.
   static void writeFirstVote(Path directory, long term) throws IOException {
-    Path folder = directory.resolve(NodeTuning.VOTE);
-    Files.createDirectories(folder);
+    Path dir = directory.resolve(NodeTuning.VOTE);
+    Files.createDirectories(dir);
     LocalStorageOutter.StablePBMeta vote =
         LocalStorageOutter.StablePBMeta.newBuilder()
             .setTerm(term)
             .setVotedfor(PeerId.emptyPeer().toString())
             .build();
-    String file = folder.resolve(VOTE_FILE).toString();
+    String file = dir.resolve(VOTE_FILE).toString();
     if (!new ProtoBufFile(file).save(vote, /* sync= */ true)) {
       throw new IOException(file + " cannot be written");
     }

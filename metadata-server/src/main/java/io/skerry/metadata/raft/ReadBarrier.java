@@ -4,8 +4,8 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
-import io.skerry.metadata.raft.lease.LeaseBook;
-import io.skerry.metadata.raft.lease.Moment;
+import io.skerry.metadata.raft.lease.ClockReading;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,15 +22,15 @@ final class ReadBarrier {
   private static final long OWN_DEADLINE = -1;
 
   private final Node node;
-  private final LeaseBook lease;
+  private final LeaderLeaseTracker lease;
   private final AtomicLong reached = new AtomicLong();
-  private final Freshness freshness = new Freshness(Moment::now);
+  private final StalenessTracker freshness = new StalenessTracker(ClockReading::now);
   private final LongAdder atOnce = new LongAdder();
   private final LongAdder waited = new LongAdder();
   private final LongAdder asked = new LongAdder();
   private final LongAdder recent = new LongAdder();
 
-  ReadBarrier(Node node, LeaseBook lease) {
+  ReadBarrier(Node node, LeaderLeaseTracker lease) {
     this.node = node;
     this.lease = lease;
   }
@@ -56,7 +56,7 @@ final class ReadBarrier {
   void pass(Standing standing, Consumer<Status> then) {
     boolean leased = leased(standing);
     (leased ? waited : asked).increment();
-    Moment before = freshness.asking();
+    ClockReading before = freshness.asking();
     node.readIndex(
         leased ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe,
         NO_CONTEXT,
@@ -76,13 +76,13 @@ final class ReadBarrier {
   /// Whether what is applied here has everything that was committed so long ago. While that is
   /// asked the leader is asked again in time, so that nobody waits for it.
   ///
-  /// @param patience after which the leader has not answered
-  boolean passed(Standing standing, Duration age, Duration patience) {
+  /// @param timeout after which the leader has not answered
+  boolean passed(Standing standing, Duration age, Duration timeout) {
     boolean passed = freshness.within(age);
     if (passed) {
       recent.increment();
     }
-    if (passed && freshness.due(age, patience)) {
+    if (passed && freshness.due(age, timeout)) {
       pass(standing, status -> {});
     }
     return passed;

@@ -2,7 +2,7 @@ package io.skerry.metadata.raft;
 
 import com.alipay.sofa.jraft.Node;
 import io.skerry.metadata.codec.EncodedChange;
-import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,14 +46,14 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private final List<Runnable> onFollowing = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> onApplied = new CopyOnWriteArrayList<>();
   private final List<ChangeListener> onApplying = new CopyOnWriteArrayList<>();
-  private final FeedWaits feedWaits = new FeedWaits();
+  private final FeedWaiters feedWaits = new FeedWaiters();
   private final AtomicLong applied = new AtomicLong();
   private final AtomicBoolean appliedTold = new AtomicBoolean(true);
   private final AtomicBoolean fatalTold = new AtomicBoolean();
   private final AtomicLong bytesSinceSnapshot = new AtomicLong();
   private final AtomicLong snapshotAfterBytes = new AtomicLong(SNAPSHOT_LOG_BYTES);
   private volatile Optional<CommitLoop> loop = Optional.empty();
-  private volatile Optional<LeaseBook> lease = Optional.empty();
+  private volatile Optional<LeaderLeaseTracker> lease = Optional.empty();
   private volatile List<String> members;
   private volatile List<String> others;
   private volatile long term;
@@ -74,7 +74,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   /// Before the node starts.
-  void attach(CommitLoop commitLoop, LeaseBook book) {
+  void attach(CommitLoop commitLoop, LeaderLeaseTracker book) {
     lease = Optional.of(book);
     loop = Optional.of(commitLoop);
   }
@@ -116,7 +116,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     onApplying.add(listener);
   }
 
-  FeedWaits feedWaits() {
+  FeedWaiters feedWaits() {
     return feedWaits;
   }
 

@@ -111,7 +111,7 @@ public enum VoterChange {
     };
   }
 
-  private static RefusedException refused(String why) {
-    return new RefusedException(ErrorCode.RETRY, why);
+  private static RefusedException refused(String reason) {
+    return new RefusedException(ErrorCode.RETRY, reason);
   }
 }

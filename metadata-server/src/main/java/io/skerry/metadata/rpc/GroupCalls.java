@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.raft.Answer;
+import io.skerry.metadata.raft.CommandCallback;
 import io.skerry.metadata.raft.Committed;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.RefusedException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// database blocks the thread that asks it.
 public final class GroupCalls {
   /// No call waits longer, whatever deadline its caller set.
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   private final Executor readers;
   private final Executor walkers;
@@ -57,7 +57,7 @@ public final class GroupCalls {
   ///
   /// @throws Failure if it was rejected or refused, or its outcome is not known in time
   public Applied submit(GroupReplica replica, Submission submission) {
-    MayWait.here();
+    BlockingPolicy.here();
     Committed committed = await(replica.submit(submission), replica);
     return applied(committed);
   }
@@ -71,18 +71,18 @@ public final class GroupCalls {
   /// Submits a command and answers the call once it is applied, without a thread that waits. All
   /// commands of a batch are answered from one view.
   public <R> void submit(
-      GroupReplica replica, Submission submission, Answers.Open<R> call, Reply<R> reply) {
+      GroupReplica replica, Submission submission, Responses.Open<R> call, Reply<R> reply) {
     replica.submit(
         submission,
-        new Answer() {
+        new CommandCallback() {
           @Override
           public void committed(Committed committed, View view) {
-            Cork.hold(() -> call.send(() -> reply.make(applied(committed), view)));
+            ResponseBatcher.hold(() -> call.send(() -> reply.make(applied(committed), view)));
           }
 
           @Override
           public void delivered() {
-            Cork.release();
+            ResponseBatcher.release();
           }
 
           @Override
@@ -95,7 +95,7 @@ public final class GroupCalls {
   private static Applied applied(Committed committed) {
     return switch (committed.outcome()) {
       case Outcome.Done done -> new Applied(done, committed.index());
-      case Outcome.Rejected rejected -> throw new Failure(rejected.code(), rejected.message());
+      case Outcome.Rejected rejected -> throw new RpcException(rejected.code(), rejected.message());
     };
   }
 
@@ -110,10 +110,10 @@ public final class GroupCalls {
   ///
   /// @param staleness how old they may be
   public <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
-    if (!MayWait.allowed()) {
+    if (!BlockingPolicy.allowed()) {
       Optional<View> now =
           staleness.isPresent() ? replica.recentView(staleness.get()) : replica.leasedView();
-      return answer(Glance.of(now.orElseThrow(MayWait.Elsewhere::new)), query);
+      return answer(EventLoopStat.of(now.orElseThrow(BlockingPolicy.Elsewhere::new)), query);
     }
     return await(later(replica, query, readers), replica);
   }
@@ -121,13 +121,13 @@ public final class GroupCalls {
   /// Reads as of now what takes milliseconds, as walking through a tree does. Only on a thread that
   /// may wait.
   public <R> R walk(GroupReplica replica, Query<R> query) {
-    MayWait.here();
+    BlockingPolicy.here();
     return await(later(replica, query, walkers), replica);
   }
 
   /// How far the group is, as a majority confirms. Only on a thread that may wait.
   public long confirmedIndex(GroupReplica replica) {
-    MayWait.here();
+    BlockingPolicy.here();
     return await(replica.confirmedView().thenApply(view -> answer(view, View::index)), replica);
   }
 
@@ -138,12 +138,12 @@ public final class GroupCalls {
 
   /// Reads the group as applied here: what a command of this call has changed is visible.
   public <R> R readApplied(GroupReplica replica, Query<R> query) {
-    if (!MayWait.allowed()) {
+    if (!BlockingPolicy.allowed()) {
       return answer(replica.appliedView(), query);
     }
-    CompletableFuture<R> answer =
+    CompletableFuture<R> response =
         CompletableFuture.supplyAsync(() -> answer(replica.appliedView(), query), readers);
-    return await(answer, replica);
+    return await(response, replica);
   }
 
   /// Does something else that reads the database for long, on a thread for that.
@@ -155,27 +155,28 @@ public final class GroupCalls {
     try (view) {
       return query.answer(view);
     } catch (RejectedException e) {
-      throw new Failure(e.code(), e.text());
+      throw new RpcException(e.code(), e.text());
     }
   }
 
   /// Milliseconds that the current call may still wait.
-  public static long patienceMillis() {
-    @Nullable Deadline own = LineCall.DEADLINE.get();
+  public static long timeoutMillis() {
+    @Nullable Deadline own = MultiplexedCall.DEADLINE.get();
     @Nullable Deadline deadline = own == null ? Context.current().getDeadline() : own;
     return deadline == null
-        ? PATIENCE_MILLIS
-        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, PATIENCE_MILLIS);
+        ? TIMEOUT_MILLIS
+        : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, TIMEOUT_MILLIS);
   }
 
-  private static <R> R await(CompletableFuture<R> answer, GroupReplica replica) {
+  private static <R> R await(CompletableFuture<R> response, GroupReplica replica) {
     try {
-      return answer.get(patienceMillis(), TimeUnit.MILLISECONDS);
+      return response.get(timeoutMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new Failure(ErrorCode.RETRY, "group " + replica.group() + " has not answered in time");
+      throw new RpcException(
+          ErrorCode.RETRY, "group " + replica.group() + " has not answered in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new Failure(ErrorCode.RETRY, "this metadata server is stopping");
+      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     } catch (ExecutionException e) {
       throw failure(e);
     }
@@ -189,7 +190,7 @@ public final class GroupCalls {
       return failure(cause);
     }
     if (thrown instanceof RefusedException refused) {
-      return new Failure(
+      return new RpcException(
           refused.code(), String.valueOf(refused.getMessage()), refused.leaderAddress());
     }
     return thrown instanceof RuntimeException unchecked

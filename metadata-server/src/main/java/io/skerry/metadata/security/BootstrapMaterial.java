@@ -20,8 +20,8 @@ import java.util.zip.CRC32C;
 public record BootstrapMaterial(
     String cluster, long incarnation, int dataGroups, List<Secret> secrets, String admin) {
   private static final int MAGIC = 0x534b4231; // "SKB1"
-  private static final int SECRETS_MAX = 64;
-  private static final int BYTES_MAX = 64 * 1024;
+  private static final int MAX_SECRETS = 64;
+  private static final int MAX_BYTES = 64 * 1024;
 
   public BootstrapMaterial {
     secrets = List.copyOf(secrets);
@@ -57,7 +57,7 @@ public record BootstrapMaterial(
     if (!Files.isRegularFile(file)) {
       throw new IOException("bootstrap file " + file + " is missing");
     }
-    if (Files.size(file) > BYTES_MAX) {
+    if (Files.size(file) > MAX_BYTES) {
       throw new IOException("file " + file + " is no bootstrap file: it is too large");
     }
     byte[] bytes = Files.readAllBytes(file);
@@ -81,11 +81,11 @@ public record BootstrapMaterial(
   private static List<Secret> secrets(DataInputStream in) throws IOException {
     List<Secret> secrets = new ArrayList<>();
     int count = in.readInt();
-    for (int i = 0; i < Math.min(count, SECRETS_MAX); i++) {
+    for (int i = 0; i < Math.min(count, MAX_SECRETS); i++) {
       Secret.Kind kind = Secret.Kind.ofNumber(in.readInt());
       int version = in.readInt();
       int length = in.readInt();
-      if (length < 0 || length > BYTES_MAX) {
+      if (length < 0 || length > MAX_BYTES) {
         throw new IOException("a secret has " + length + " bytes");
       }
       byte[] wrapped = new byte[length];

@@ -1,8 +1,8 @@
 package io.skerry.metadata.security;
 
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.types.Macs;
@@ -180,17 +180,18 @@ public final class KeyRing {
 
   /// A new file key, wrapped by its namespace's present key.
   ///
-  /// @throws KeyGoneException if that was destroyed
+  /// @throws KeyUnavailableException if that was destroyed
   public WrappedKey newFileKey(Namespace namespace) {
     return wrapped(namespace, KeyWrap.newKey(random));
   }
 
   /// A file key in clear.
   ///
-  /// @throws KeyGoneException if the version of the namespace's key that wraps it is not there
+  /// @throws KeyUnavailableException if the version of the namespace's key that wraps it is not
+  ///   there
   public byte[] open(FileKey key, Namespace namespace) {
     if (namespace.erased()) {
-      throw KeyGoneException.destroyed(namespace.name());
+      throw KeyUnavailableException.destroyed(namespace.name());
     }
     int version = key.wrapped().version();
     KeyWrap wrap =
@@ -204,11 +205,11 @@ public final class KeyRing {
 
   /// A file key, wrapped by its namespace's present key; empty if it can never be opened again.
   ///
-  /// @throws KeyGoneException if one of the two is not there yet
+  /// @throws KeyUnavailableException if one of the two is not there yet
   public Optional<byte[]> rewrap(FileKey key, Namespace namespace) {
     try {
       return Optional.of(wrapped(namespace, open(key, namespace)).bytes());
-    } catch (KeyGoneException e) {
+    } catch (KeyUnavailableException e) {
       if (e.destroyed() && !namespace.erased()) {
         return Optional.empty();
       }
@@ -222,23 +223,23 @@ public final class KeyRing {
 
   private KeyWrap present(Namespace namespace) {
     if (namespace.erased()) {
-      throw KeyGoneException.destroyed(namespace.name());
+      throw KeyUnavailableException.destroyed(namespace.name());
     }
     NamespaceKey wanted = new NamespaceKey(namespace.id(), namespace.keyVersion());
     if (masters.remote() && !namespaceKeys.containsKey(wanted)) {
-      throw KeyGoneException.unknown(namespace.name()); // no call waits for a key service
+      throw KeyUnavailableException.unknown(namespace.name()); // no call waits for a key service
     }
     return namespaceKeys
         .computeIfAbsent(wanted, missing -> held(namespace.wrappedKey()))
         .key()
-        .orElseThrow(() -> KeyGoneException.destroyed(namespace.name()));
+        .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
 
   private KeyWrap former(Namespace namespace, int version) {
     return Optional.ofNullable(namespaceKeys.get(new NamespaceKey(namespace.id(), version)))
-        .orElseThrow(() -> KeyGoneException.unknown(namespace.name()))
+        .orElseThrow(() -> KeyUnavailableException.unknown(namespace.name()))
         .key()
-        .orElseThrow(() -> KeyGoneException.destroyed(namespace.name()));
+        .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
 
   private Held held(byte[] wrapped) {
@@ -264,8 +265,8 @@ public final class KeyRing {
   }
 
   /// What this server says of its master keys.
-  public KeysHeld held() {
-    return new KeysHeld(names, version, problem);
+  public AvailableMasterKeys held() {
+    return new AvailableMasterKeys(names, version, problem);
   }
 
   /// Has in memory just those keys of namespaces that group 0 has now, and lets go of all others.
@@ -273,12 +274,12 @@ public final class KeyRing {
   /// @param macs are opened, too: the key service may be away when this server comes to lead
   /// @param masterVersion of the master key that wraps them
   public void follow(
-      List<Namespace> namespaces, List<FormerKey> former, List<Secret> macs, int masterVersion) {
+      List<Namespace> namespaces, List<RetiredKey> former, List<Secret> macs, int masterVersion) {
     Set<NamespaceKey> wanted = new HashSet<>();
     for (Namespace row : namespaces) {
       wanted.add(take(new NamespaceKey(row.id(), row.keyVersion()), row.wrappedKey()));
     }
-    for (FormerKey row : former) {
+    for (RetiredKey row : former) {
       wanted.add(take(new NamespaceKey(row.namespace(), row.version()), row.wrapped()));
     }
     namespaceKeys.keySet().retainAll(wanted);

@@ -1,6 +1,6 @@
 package io.skerry.metadata.security;
 
-import io.skerry.daemon.tls.SecretModes;
+import io.skerry.daemon.tls.SecretFilePermissions;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ public final class KeyStore {
     if (!Files.isRegularFile(file)) {
       throw new IOException("master key file " + file + " is missing");
     }
-    if (SecretModes.openToOthers(file)) {
+    if (SecretFilePermissions.openToOthers(file)) {
       throw new IOException(
           "master key file " + file + " may be read by others; run: chmod 600 " + file);
     }

@@ -3,7 +3,7 @@ package io.skerry.metadata.security;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.skerry.daemon.tls.SecretModes;
+import io.skerry.daemon.tls.SecretFilePermissions;
 import io.skerry.transport.security.KeyStoreText;
 import io.skerry.transport.security.Pem;
 import java.io.IOException;
@@ -36,10 +36,10 @@ final class TransitKey implements MasterKey {
   private static final String WRAPPED = "vault:";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern LIST_MARKS = Pattern.compile("[\\s*]+");
-  private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /// A server's start, and whoever makes a namespace, wait for this.
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int TRIES = 3;
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -135,7 +135,7 @@ final class TransitKey implements MasterKey {
     try {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create(url))
-              .timeout(PATIENCE)
+              .timeout(TIMEOUT)
               .header("X-Vault-Request", "true")
               .header("X-Vault-Token", token())
               .header("Content-Type", "application/json")
@@ -155,7 +155,7 @@ final class TransitKey implements MasterKey {
   private String token() {
     Path file = Path.of(entry.tokenFile());
     try {
-      if (SecretModes.openToOthers(file)) {
+      if (SecretFilePermissions.openToOthers(file)) {
         throw new IOException("may be read by others; run: chmod 600 " + file);
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
@@ -167,14 +167,14 @@ final class TransitKey implements MasterKey {
   /// The request's own timeout ends with the head of the answer.
   private HttpResponse<String> exchange(HttpRequest request)
       throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<String>> answer =
+    CompletableFuture<HttpResponse<String>> response =
         client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
     try {
-      return answer.get(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      answer.cancel(true);
+      response.cancel(true);
       throw new IOException("the answer does not end", e);
     }
   }
@@ -213,7 +213,7 @@ final class TransitKey implements MasterKey {
     HttpClient.Builder client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_PATIENCE);
+            .connectTimeout(CONNECT_TIMEOUT);
     if (!entry.authorityFile().isEmpty()) {
       client.sslContext(trusting(Path.of(entry.authorityFile())));
     }

@@ -29,11 +29,11 @@ final class ClusterInit {
 
   private final SecureRandom random = new SecureRandom();
   private final InstantSource clock;
-  private final ServerFolders folders;
+  private final ServerDirectories dirs;
 
   ClusterInit(InstantSource clock) {
     this.clock = clock;
-    this.folders = new ServerFolders(random, clock);
+    this.dirs = new ServerDirectories(random, clock);
   }
 
   /// What was made.
@@ -42,13 +42,13 @@ final class ClusterInit {
   /// @throws StartRefusedException if the specification cannot be met or something is there already
   Made run(InitSpec spec) throws StartRefusedException {
     String cluster = spec.cluster().orElseGet(this::newCluster);
-    long incarnation = folders.newIncarnation();
+    long incarnation = dirs.newIncarnation();
     List<MetadataConfig> configs =
-        ServerFolders.configs(
+        ServerDirectories.configs(
             spec,
-            new ServerFolders.Cluster(
+            new ServerDirectories.Cluster(
                 cluster, incarnation, spec.dataGroups(), Optional.of(BOOTSTRAP)));
-    ServerFolders.refuseExisting(spec, List.of());
+    ServerDirectories.refuseExisting(spec, List.of());
     try {
       MasterKey master = masterKey(spec.masterKey());
       CertificateAuthority authority = CertificateAuthority.create(cluster, clock.instant());
@@ -56,10 +56,10 @@ final class ClusterInit {
       for (int i = 0; i < configs.size(); i++) {
         InitSpec.Server server = spec.metadata().get(i);
         SecretFiles.create(server.directory().resolve(BOOTSTRAP), material.encoded());
-        folders.writeServer(server, configs.get(i), authority);
+        dirs.writeServer(server, configs.get(i), authority);
       }
       PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
-      folders.writeIdentity(spec.admin().directory(), admin, authority, List.of());
+      dirs.writeIdentity(spec.admin().directory(), admin, authority, List.of());
       return new Made(cluster, incarnation);
     } catch (KeyServiceException e) {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);

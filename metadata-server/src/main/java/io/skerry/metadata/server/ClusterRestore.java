@@ -3,8 +3,8 @@ package io.skerry.metadata.server;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.backup.BackupFile;
-import io.skerry.metadata.backup.BackupHead;
-import io.skerry.metadata.backup.BackupKeeping;
+import io.skerry.metadata.backup.BackupHeader;
+import io.skerry.metadata.backup.BackupRetention;
 import io.skerry.metadata.backup.RestoredRows;
 import io.skerry.metadata.raft.RestoredSnapshot;
 import io.skerry.metadata.security.CertificateAuthority;
@@ -28,12 +28,12 @@ import java.util.Optional;
 /// its log begins with. Overwrites nothing, and takes back what it has made when it fails.
 final class ClusterRestore {
   private final SecureRandom random = new SecureRandom();
-  private final ServerFolders folders;
+  private final ServerDirectories dirs;
   private final InstantSource clock;
   private final InitSpec spec;
 
   ClusterRestore(InstantSource clock, InitSpec spec) {
-    this.folders = new ServerFolders(random, clock);
+    this.dirs = new ServerDirectories(random, clock);
     this.clock = clock;
     this.spec = spec;
   }
@@ -41,7 +41,7 @@ final class ClusterRestore {
   /// @throws StartRefusedException if the specification cannot be met, or the backup is damaged or
   ///   of another master key; nothing is left then
   ClusterInit.Made run(Path file) throws StartRefusedException {
-    ServerFolders.refuseExisting(spec, List.of());
+    ServerDirectories.refuseExisting(spec, List.of());
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
     boolean done = false;
     try {
@@ -69,16 +69,17 @@ final class ClusterRestore {
 
   private ClusterInit.Made restore(BackupFile backup, KeyRing keys, Path scratch)
       throws IOException, GeneralSecurityException, StartRefusedException {
-    BackupHead head = backup.head();
+    BackupHeader head = backup.head();
     // A clock that is behind must not make the new life look like an older one.
-    long incarnation = Math.max(folders.newIncarnation(), head.incarnation() + (1L << 16));
-    ServerFolders.Cluster cluster =
-        new ServerFolders.Cluster(head.cluster(), incarnation, head.dataGroups(), Optional.empty());
-    List<MetadataConfig> configs = ServerFolders.configs(spec, cluster);
+    long incarnation = Math.max(dirs.newIncarnation(), head.incarnation() + (1L << 16));
+    ServerDirectories.Cluster cluster =
+        new ServerDirectories.Cluster(
+            head.cluster(), incarnation, head.dataGroups(), Optional.empty());
+    List<MetadataConfig> configs = ServerDirectories.configs(spec, cluster);
     RestoredRoot root = new RestoredRoot(spec, keys, random);
     RestoredRows rule =
         new RestoredRows(
-            incarnation, head.id(), clock.millis() + BackupKeeping.COMPLETE.toMillis());
+            incarnation, head.id(), clock.millis() + BackupRetention.COMPLETE.toMillis());
     try (RestoredStates states = new RestoredStates(scratch, cluster, root, rule)) {
       states.take(backup);
       CertificateAuthority authority = root.authority();
@@ -92,10 +93,10 @@ final class ClusterRestore {
         }
       }
       for (int i = 0; i < configs.size(); i++) {
-        folders.writeServer(spec.metadata().get(i), configs.get(i), authority);
+        dirs.writeServer(spec.metadata().get(i), configs.get(i), authority);
       }
       PeerIdentity admin = new PeerIdentity(head.cluster(), Role.ADMIN, spec.admin().name());
-      folders.writeIdentity(spec.admin().directory(), admin, authority, List.of());
+      dirs.writeIdentity(spec.admin().directory(), admin, authority, List.of());
     }
     return new ClusterInit.Made(head.cluster(), incarnation);
   }

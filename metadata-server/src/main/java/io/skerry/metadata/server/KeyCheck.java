@@ -1,9 +1,9 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
-import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
@@ -21,16 +21,16 @@ final class KeyCheck {
   /// @param material that the cluster may still have to begin with
   /// @throws StartRefusedException if the replica here has secrets of another master key
   static void refuseWrongMasterKey(
-      RootDirectory directory, Optional<BootstrapMaterial> material, KeyRing keys)
+      RootGroupCache directory, Optional<BootstrapMaterial> material, KeyRing keys)
       throws StartRefusedException {
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     if (rows.cluster().isEmpty() && material.isPresent()) {
       refuseWrongMasterKey(material.get(), keys);
     }
     try {
       check(rows.macSecrets(), keys);
     } catch (StartRefusedException e) {
-      Optional<String> wanted = rows.masterKey().map(MasterKeyUse::name);
+      Optional<String> wanted = rows.masterKey().map(ActiveMasterKey::name);
       if (wanted.isPresent() && !keys.held().masters().contains(wanted.get())) {
         throw new StartRefusedException(
             "the master key file lacks the key %s, which wraps the cluster's secrets; copy the file"

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// wrong usage; what went wrong is one line on standard error.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final String USAGE =
       "usage: --config FILE | init --spec FILE | simulate --spec FILE | salvage FILE KEY DATA..."
           + " | certify ROLE NAME FOLDER KEY DATA";
@@ -52,18 +52,19 @@ public final class Main {
       }
       if (args.length == 3 && args[0].equals("simulate") && args[1].equals("--spec")) {
         Daemon.printAndClose(
-            FileDescriptor.out, String.join("\n", TrialRun.lines(Path.of(args[2]))));
+            FileDescriptor.out, String.join("\n", SimulationTool.lines(Path.of(args[2]))));
         return 0;
       }
       if (args.length > 3 && args[0].equals("salvage")) {
         List<Path> data = Stream.of(args).skip(3).map(Path::of).toList();
         List<String> report =
-            Salvage.run(Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
+            QuorumLossRecovery.run(
+                Path.of(args[1]), Path.of(args[2]), data, InstantSource.system());
         Daemon.printAndClose(FileDescriptor.out, String.join("\n", report));
         return 0;
       }
       if (args.length == 6 && args[0].equals("certify")) {
-        new Certification(args[1], args[2], Path.of(args[3]))
+        new OfflineCertificateIssuer(args[1], args[2], Path.of(args[3]))
             .run(Path.of(args[4]), Path.of(args[5]), InstantSource.system());
         return 0;
       }
@@ -99,7 +100,7 @@ public final class Main {
   public static List<String> salvage(Path file, Path masterKey, List<Path> data)
       throws IOException {
     try {
-      return Salvage.run(file, masterKey, data, InstantSource.system());
+      return QuorumLossRecovery.run(file, masterKey, data, InstantSource.system());
     } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
@@ -174,7 +175,7 @@ public final class Main {
         .name("halt")
         .start(
             () -> {
-              LockSupport.parkNanos(CLOSE_PATIENCE.toNanos());
+              LockSupport.parkNanos(CLOSE_TIMEOUT.toNanos());
               Runtime.getRuntime().halt(1);
             });
   }

@@ -8,49 +8,49 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
-import io.skerry.metadata.group.Adoption;
-import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.LeaderClock;
+import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
-import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.health.HealthCheck;
-import io.skerry.metadata.leader.Abdication;
-import io.skerry.metadata.leader.Housekeeping;
-import io.skerry.metadata.leader.LeaderDuties;
-import io.skerry.metadata.leader.RowScrub;
-import io.skerry.metadata.maintenance.antientropy.Convergences;
-import io.skerry.metadata.maintenance.repair.BalanceMonitor;
+import io.skerry.metadata.leader.BackgroundTasks;
+import io.skerry.metadata.leader.MetadataScrubber;
+import io.skerry.metadata.leader.PeriodicTaskRunner;
+import io.skerry.metadata.leader.StepDownOnShutdown;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.maintenance.repair.RebalanceMonitor;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
-import io.skerry.metadata.membership.HomeSites;
-import io.skerry.metadata.membership.LeaderFitness;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.membership.NodeMonitor;
+import io.skerry.metadata.membership.PeerHeartbeatSender;
 import io.skerry.metadata.membership.PeerMonitor;
 import io.skerry.metadata.membership.Peers;
-import io.skerry.metadata.membership.ServerReports;
-import io.skerry.metadata.membership.VoterSteps;
+import io.skerry.metadata.membership.PreferredLeaderSites;
+import io.skerry.metadata.membership.VoterReconciler;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.placement.BalancePlanner;
+import io.skerry.metadata.placement.RebalancePlanner;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.RaftTransport;
-import io.skerry.metadata.rpc.CallLines;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.RpcDemultiplexer;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
-import io.skerry.metadata.rpc.admission.LoadGate;
+import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.Origin;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.BehalfGate;
-import io.skerry.metadata.rpc.auth.CertificateGate;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.ImpersonationInterceptor;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rpc.auth.PeerGate;
+import io.skerry.metadata.rpc.auth.PeerInterceptor;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.auth.RevocationInterceptor;
 import io.skerry.metadata.rpc.fs.AttributeHandlers;
 import io.skerry.metadata.rpc.fs.FeedHandlers;
 import io.skerry.metadata.rpc.fs.LockHandlers;
@@ -59,17 +59,17 @@ import io.skerry.metadata.rpc.fs.SessionHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
-import io.skerry.metadata.rpc.node.LeaderLine;
+import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.rpc.node.MembershipHandlers;
 import io.skerry.metadata.rpc.worker.TaskHandlers;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.RoleGate;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -93,27 +93,27 @@ import org.slf4j.LoggerFactory;
 /// to elect. Closing it undoes everything in reverse order.
 public final class MetadataServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataServer.class);
-  private static final int CALLS_MAX = 4_096;
+  private static final int MAX_CALLS = 4_096;
 
   /// Threads that may be inside the database for calls.
   private static final int READERS = 16;
 
   private static final int WALKERS = 2;
 
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  private final PeerGate gate = new PeerGate();
-  private final CertificateGate certificates = new CertificateGate();
+  private final PeerInterceptor gate = new PeerInterceptor();
+  private final RevocationInterceptor certificates = new RevocationInterceptor();
   private final MetadataConfig config;
   private final InstantSource clock;
-  private final Retirement retirement;
+  private final RemovalMarker retirement;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
 
   private MetadataServer(MetadataConfig config, InstantSource clock) {
     this.config = config;
     this.clock = clock;
-    this.retirement = new Retirement(config);
+    this.retirement = new RemovalMarker(config);
   }
 
   /// Starts the server; it serves when this returns, though groups may still elect.
@@ -137,75 +137,86 @@ public final class MetadataServer implements AutoCloseable {
     var identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
     MutualTls tls = ServerCredentials.load(config.tls(), identity, clock.instant());
     KeyRing keys = new KeyRing(masterKeys());
-    Optional<BootstrapMaterial> material = FoundingMaterial.read(config, keys);
+    Optional<BootstrapMaterial> material = BootstrapFile.read(config, keys);
     reservePortsAndData();
-    DiskRoom disk = DiskRoom.of(config);
+    DiskSpaceThresholds disk = DiskSpaceThresholds.of(config);
     Consumer<Throwable> told = failure -> fatal.accept(disk.explained(failure));
     refuse(disk.exhausted());
     ExecutorService handlers = keep(Executors.newVirtualThreadPerTaskExecutor());
     ExecutorService readers = keep(Executors.newFixedThreadPool(READERS, threads("reader-")));
     RaftTransport transport = keep(new RaftTransport(tls, config.advertise().toString()));
-    LoadGate load = new LoadGate(CALLS_MAX);
+    AdmissionControl load = new AdmissionControl(MAX_CALLS);
     Ports ports = new Ports(tls, handlers);
-    ReadyServices services = new ReadyServices();
+    DeferredServices services = new DeferredServices();
     List<ServerInterceptor> gates = gates(load);
     List<ServerServiceDefinition> atOnce =
-        List.of(transport.service(), new CallLines(services, gates, readers).service());
+        List.of(transport.service(), new RpcDemultiplexer(services, gates, readers).service());
     keepServer(ports.main(config.listen(), new Ports.Offer(readers, gates, atOnce, services)));
     transport.connect(others());
     Watch watch = watch(new Replicas(config, transport, disk, told).start(clock, this::keep));
-    Groups groups = watch.groups();
+    LocalGroups groups = watch.groups();
     KeyCheck.refuseWrongMasterKey(watch.directory(), material, keys);
 
     gate.know(watch.peers());
-    Adoption adoption = new Adoption();
+    ImportedNamespaces adoption = new ImportedNamespaces();
     var leases = SessionLeases.of(groups, (int) config.sessionLease().toMillis());
-    LeaderDuties duties = startDuties(watch, leases, material, keys);
+    BackgroundTasks duties = startDuties(watch, leases, material, keys);
     duties.startCertificates(certificates::sweep);
-    PerGroup<VoterSteps> steps = duties.startVoters(config.advertise().toString());
+    PerGroup<VoterReconciler> steps = duties.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
-    OwnReports own = own(watch, keys, tls, told);
+    LocalServerStatus own = own(watch, keys, tls, told);
     duties.startReports(
         keep(reports(watch, leaderClock, transport, own)), () -> disk.exhausted().ifPresent(told));
-    Access access = new Access(groups, watch.directory(), adoption);
+    RequestResolver access = new RequestResolver(groups, watch.directory(), adoption);
     GroupCalls calls = calls(readers);
     Mutations mutations = new Mutations(calls, leases, clock);
-    Voters voters = voters(tls, watch.peers());
-    Grants grants = grants(keys, leaderClock);
+    AdvertisedServers voters = voters(tls, watch.peers());
+    CapabilityIssuer grants = grants(keys, leaderClock);
     HealthCheck health = duties.startHealth(watch.ledger());
     Core core = new Core(access, calls, mutations, keys, grants);
     ClusterHandlers.Sight sight =
         new ClusterHandlers.Sight(voters, watch.ledger(), health, adoption);
     keep(services).open(handlers(core, sight, leader(sight, watch, fatal)));
     JoinHandlers join = new JoinHandlers(access, calls, mutations, keys, voters);
-    List<ServerInterceptor> strangers = List.of(new LoadGate(CALLS_MAX), new Origin());
+    List<ServerInterceptor> strangers =
+        List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
     keepServer(ports.join(config.joinListen(), strangers, join.bindService()));
     openStatus(
         groups, health, keep(new Metrics(groups, watch.convergences(), grants, load, steps)));
-    keep(new Abdication(groups, own.address()));
+    keep(new StepDownOnShutdown(groups, own.address()));
   }
 
   private GroupCalls calls(Executor readers) {
     return new GroupCalls(readers, keep(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
   }
 
-  private List<ServerInterceptor> gates(LoadGate load) {
-    RoleGate roles = new RoleGate(config.cluster());
+  private List<ServerInterceptor> gates(AdmissionControl load) {
+    AuthorizationInterceptor roles = new AuthorizationInterceptor(config.cluster());
     return List.of(
-        new Audit(config.audit()), roles, load, certificates, gate, new BehalfGate(), new Origin());
+        new Audit(config.audit()),
+        roles,
+        load,
+        certificates,
+        gate,
+        new ImpersonationInterceptor(),
+        new RemoteAddressInterceptor());
   }
 
   /// What the handlers of all services share.
   private record Core(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {}
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      CapabilityIssuer grants) {}
 
   private List<ServerServiceDefinition> handlers(
       Core core, ClusterHandlers.Sight sight, MembershipHandlers.Leader leader) {
-    Access access = core.access();
+    RequestResolver access = core.access();
     GroupCalls calls = core.calls();
     Mutations mutations = core.mutations();
     KeyRing keys = core.keys();
-    Grants grants = core.grants();
+    CapabilityIssuer grants = core.grants();
     return List.of(
         new NamespaceHandlers(access, calls, mutations, keys, grants).bindService(),
         new AttributeHandlers(access, calls, mutations, grants).bindService(),
@@ -227,7 +238,7 @@ public final class MetadataServer implements AutoCloseable {
     Ports.tryOut(config.listen());
     Ports.tryOut(config.joinListen());
     Ports.tryOut(config.statusListen());
-    new Foundings(config).requireData();
+    new BootstrapMarkers(config).requireData();
     keep(DataLock.take(config.dataDir()));
     retirement.refuse();
   }
@@ -245,20 +256,22 @@ public final class MetadataServer implements AutoCloseable {
     }
   }
 
-  private OwnReports own(Watch watch, KeyRing keys, MutualTls tls, Consumer<Throwable> told) {
+  private LocalServerStatus own(
+      Watch watch, KeyRing keys, MutualTls tls, Consumer<Throwable> told) {
     CertificateRenewal certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
-    return new OwnReports(
+    return new LocalServerStatus(
         config, keys, watch.peers(), retirement, certificate, watch.scrub(), told);
   }
 
-  private ServerReports reports(
-      Watch watch, LeaderClock leaderClock, RaftTransport transport, OwnReports own) {
-    return new ServerReports(
+  private PeerHeartbeatSender reports(
+      Watch watch, LeaderClock leaderClock, RaftTransport transport, LocalServerStatus own) {
+    return new PeerHeartbeatSender(
         watch.groups(),
         watch.ledger(),
         leaderClock,
-        new LeaderFitness(own.address(), new HomeSites(watch.directory(), watch.peers())),
-        new LeaderLine(
+        new LeaderEligibility(
+            own.address(), new PreferredLeaderSites(watch.directory(), watch.peers())),
+        new LeaderHeartbeat(
             own.told(), to -> transport.peer(config.dialAddress(to)), own.certificate(), clock),
         transport.probes(),
         own);
@@ -266,33 +279,34 @@ public final class MetadataServer implements AutoCloseable {
 
   /// What duties look at.
   private record Watch(
-      Groups groups,
-      RootDirectory directory,
-      NodeLedger ledger,
+      LocalGroups groups,
+      RootGroupCache directory,
+      HeartbeatTracker ledger,
       Peers peers,
-      Convergences convergences,
-      RowScrub scrub) {}
+      AntiEntropyGroups convergences,
+      MetadataScrubber scrub) {}
 
   private Watch watch(Replicas.Started started) {
-    Groups groups = started.groups();
-    RootDirectory directory = started.directory();
+    LocalGroups groups = started.groups();
+    RootGroupCache directory = started.directory();
     Peers peers = new Peers(configuredPeers(), directory);
     peers.follow(groups.root());
-    Convergences convergences = keep(new Convergences(groups, directory, clock));
-    RowScrub scrub = RowScrub.of(groups, directory);
-    NodeLedger ledger = ledger(groups.root(), peers, directory);
+    AntiEntropyGroups convergences = keep(new AntiEntropyGroups(groups, directory, clock));
+    MetadataScrubber scrub = MetadataScrubber.of(groups, directory);
+    HeartbeatTracker ledger = ledger(groups.root(), peers, directory);
     return new Watch(groups, directory, ledger, peers, convergences, scrub);
   }
 
-  private LeaderDuties startDuties(
+  private BackgroundTasks startDuties(
       Watch watch,
       PerGroup<SessionLeases> leases,
       Optional<BootstrapMaterial> material,
       KeyRing keys) {
-    Groups groups = watch.groups();
-    RootDirectory directory = watch.directory();
-    NodeLedger ledger = watch.ledger();
-    LeaderDuties duties = new LeaderDuties(groups, directory, keep(new Housekeeping()), clock);
+    LocalGroups groups = watch.groups();
+    RootGroupCache directory = watch.directory();
+    HeartbeatTracker ledger = watch.ledger();
+    BackgroundTasks duties =
+        new BackgroundTasks(groups, directory, keep(new PeriodicTaskRunner()), clock);
     NodeMonitor.Rules rules =
         new NodeMonitor.Rules(
             config.nodeLease(),
@@ -301,10 +315,10 @@ public final class MetadataServer implements AutoCloseable {
     duties.startRoot(
         new NodeMonitor(groups.root(), directory, ledger, rules),
         new RepairMonitor(
-            groups, directory, ledger, new BalanceMonitor(groups, ledger, balanceRule())),
+            groups, directory, ledger, new RebalanceMonitor(groups, ledger, balanceRule())),
         new PeerMonitor(config.advertise().toString(), groups, directory, watch.peers()),
         material,
-        () -> config.bootstrap().ifPresent(FoundingMaterial::remove));
+        () -> config.bootstrap().ifPresent(BootstrapFile::remove));
     duties.startGroups(
         leases,
         new FeedRetention(
@@ -315,15 +329,15 @@ public final class MetadataServer implements AutoCloseable {
     return duties;
   }
 
-  private BalancePlanner.Rule balanceRule() {
-    return new BalancePlanner.Rule(
+  private RebalancePlanner.Rule balanceRule() {
+    return new RebalancePlanner.Rule(
         config.rebalance().threshold(),
         config.rebalance().maxConcurrentMoves(),
         config.placement().groupsPerNode());
   }
 
-  private NodeLedger ledger(GroupReplica root, Peers peers, RootDirectory directory) {
-    return new NodeLedger(
+  private HeartbeatTracker ledger(GroupReplica root, Peers peers, RootGroupCache directory) {
+    return new HeartbeatTracker(
         root::term,
         peers::present,
         config.nodeLease(),
@@ -331,8 +345,8 @@ public final class MetadataServer implements AutoCloseable {
         directory::absence);
   }
 
-  private Grants grants(KeyRing keys, LeaderClock leaderClock) {
-    return new Grants(
+  private CapabilityIssuer grants(KeyRing keys, LeaderClock leaderClock) {
+    return new CapabilityIssuer(
         keys, leaderClock, config.incarnation(), (int) config.capabilityTtl().toMillis());
   }
 
@@ -345,12 +359,12 @@ public final class MetadataServer implements AutoCloseable {
         sight.voters().peers(),
         config.nodeLease(),
         watch.convergences(),
-        why -> fatal.accept(retirement.setBack(why)));
+        reason -> fatal.accept(retirement.setBack(reason)));
   }
 
-  private Voters voters(MutualTls tls, Peers peers) throws StartRefusedException {
+  private AdvertisedServers voters(MutualTls tls, Peers peers) throws StartRefusedException {
     try {
-      return new Voters(
+      return new AdvertisedServers(
           config.cluster(),
           JoinToken.fingerprint(tls.authority()),
           peers,
@@ -360,7 +374,7 @@ public final class MetadataServer implements AutoCloseable {
     }
   }
 
-  private void openStatus(Groups groups, HealthCheck health, Metrics metrics)
+  private void openStatus(LocalGroups groups, HealthCheck health, Metrics metrics)
       throws StartRefusedException {
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
@@ -389,7 +403,7 @@ public final class MetadataServer implements AutoCloseable {
     opened.push(
         () -> {
           server.shutdown();
-          if (!server.awaitTermination(STOP_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+          if (!server.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             server.shutdownNow();
           }
         });
@@ -397,7 +411,7 @@ public final class MetadataServer implements AutoCloseable {
 
   /// Stops without transferring leadership, so that the other servers see a failure and elect.
   public void abort() {
-    opened.removeIf(Abdication.class::isInstance);
+    opened.removeIf(StepDownOnShutdown.class::isInstance);
     listeners.forEach(Server::shutdownNow);
     close();
   }

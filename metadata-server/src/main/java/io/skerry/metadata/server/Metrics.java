@@ -2,22 +2,22 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
-import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.health.CompactionReport;
 import io.skerry.metadata.health.HealthCheck;
-import io.skerry.metadata.maintenance.antientropy.Convergence;
-import io.skerry.metadata.maintenance.antientropy.Convergences;
-import io.skerry.metadata.membership.VoterSteps;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.membership.VoterReconciler;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.query.FeedRetention;
-import io.skerry.metadata.raft.FeedWaits;
+import io.skerry.metadata.raft.CommitLoopMetrics;
+import io.skerry.metadata.raft.FeedWaiters;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.LoopMeter;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.admission.LoadGate;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.admission.AdmissionControl;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 
 /// Defines the metrics of a metadata server.
 final class Metrics implements AutoCloseable {
@@ -26,11 +26,11 @@ final class Metrics implements AutoCloseable {
   private final ServerMetrics metrics = new ServerMetrics();
 
   Metrics(
-      Groups groups,
-      Convergences convergences,
-      Grants grants,
-      LoadGate gate,
-      PerGroup<VoterSteps> voters) {
+      LocalGroups groups,
+      AntiEntropyGroups convergences,
+      CapabilityIssuer grants,
+      AdmissionControl gate,
+      PerGroup<VoterReconciler> voters) {
     groups.prepare(
         replica -> {
           ServerMetrics group = metrics.withLabel("group", Integer.toString(replica.group()));
@@ -51,7 +51,7 @@ final class Metrics implements AutoCloseable {
   }
 
   void bindHealth(GroupReplica root, HealthCheck health) {
-    HealthFigures figures = new HealthFigures(root, health);
+    HealthMetrics figures = new HealthMetrics(root, health);
     metrics.gauge(
         "skerry_health_status",
         "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the leader of group 0.",
@@ -63,7 +63,7 @@ final class Metrics implements AutoCloseable {
     metrics.gauge(
         "skerry_replicas_missing",
         "Missing replicas that await repair. NaN except on the leader of group 0.",
-        () -> figures.figure(HealthCheck.Report::debts));
+        () -> figures.figure(HealthCheck.Report::missingReplicas));
   }
 
   private static double severity(HealthCheck.Report report) {
@@ -92,7 +92,7 @@ final class Metrics implements AutoCloseable {
         () -> replica.learners().size());
   }
 
-  private void bindVoters(VoterSteps steps, ServerMetrics group) {
+  private void bindVoters(VoterReconciler steps, ServerMetrics group) {
     group.gauge(
         "skerry_raft_voter_change_status",
         "Voter change on this leader: 0 none, 1 in progress, 2 overdue.",
@@ -104,7 +104,7 @@ final class Metrics implements AutoCloseable {
   }
 
   private void bindCommits(GroupReplica replica, ServerMetrics group) {
-    LoopMeter meter = replica.meter();
+    CommitLoopMetrics meter = replica.meter();
     group.gauge(
         "skerry_commit_queue_length", "Commands waiting for the commit loop.", replica::queued);
     group.counter("skerry_commit_batches_total", "Batches committed.", meter::batches);
@@ -152,7 +152,7 @@ final class Metrics implements AutoCloseable {
   }
 
   private void bindFeeds(GroupReplica replica, ServerMetrics group) {
-    FeedWaits waits = replica.feedWaits();
+    FeedWaiters waits = replica.feedWaits();
     group.gauge(
         "skerry_feed_retained_events",
         "Events retained in the change feeds.",
@@ -206,15 +206,15 @@ final class Metrics implements AutoCloseable {
         () -> table.counts().waited());
   }
 
-  private void bindAntiEntropy(Convergence state, ServerMetrics group) {
+  private void bindAntiEntropy(AntiEntropy state, ServerMetrics group) {
     group.gauge(
         "skerry_pg_inconsistent",
         "Placement group replicas that differ from the metadata. Leader only.",
-        state::divergent);
+        state::inconsistent);
     group.gauge(
         "skerry_pg_unverified",
         "Placement group replicas that are overdue for an anti-entropy check. Leader only.",
-        state::uncompared);
+        state::unverified);
     group.counter(
         "skerry_anti_entropy_comparisons_total",
         "Storage node digests compared with the metadata.",

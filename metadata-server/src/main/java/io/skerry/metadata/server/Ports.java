@@ -12,15 +12,15 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.rpc.admission.MessageMemory;
+import io.skerry.metadata.rpc.admission.MessageMemoryLimiter;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
+import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.UnreadableRequests;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
@@ -35,13 +35,13 @@ import javax.net.ssl.SSLException;
 /// The two gRPC ports: the main one, for callers with a certificate, and the one for joining.
 final class Ports {
   /// Raft sends whole batches and pieces of snapshots.
-  private static final int MESSAGE_BYTES_MAX = 64 << 20;
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
-  private static final int JOIN_MESSAGE_BYTES_MAX = 16 << 10;
-  private static final int METADATA_BYTES_MAX = 16 << 10;
+  private static final int MAX_JOIN_MESSAGE_BYTES = 16 << 10;
+  private static final int MAX_METADATA_BYTES = 16 << 10;
   private static final int FLOW_WINDOW_BYTES = 1 << 20;
-  private static final int CALLS_PER_CONNECTION_MAX = 1_024;
-  private static final int JOIN_CALLS_PER_CONNECTION_MAX = 4;
+  private static final int MAX_CALLS_PER_CONNECTION = 1_024;
+  private static final int MAX_JOIN_CALLS_PER_CONNECTION = 4;
   private static final Duration KEEPALIVE = Duration.ofSeconds(20);
   private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -80,14 +80,14 @@ final class Ports {
       Executor quick,
       List<ServerInterceptor> gates,
       List<ServerServiceDefinition> atOnce,
-      ReadyServices services) {}
+      DeferredServices services) {}
 
   Server main(HostPort listen, Offer offer) throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, context(tls))
-            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .addStreamTracerFactory(new MessageMemory(HeapBudget.bytes()))
-            .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+            .addStreamTracerFactory(new MessageMemoryLimiter(HeapBudget.bytes()))
+            .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
@@ -118,12 +118,12 @@ final class Ports {
       throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, joinContext(tls))
-            .maxInboundMessageSize(JOIN_MESSAGE_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(JOIN_CALLS_PER_CONNECTION_MAX)
+            .maxInboundMessageSize(MAX_JOIN_MESSAGE_BYTES)
+            .maxConcurrentCallsPerConnection(MAX_JOIN_CALLS_PER_CONNECTION)
             .maxConnectionAge(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
             .maxConnectionAgeGrace(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
             .executor(handlers)
-            .addService(UnreadableRequests.refused(service));
+            .addService(MalformedRequests.refused(service));
     gates.reversed().forEach(builder::intercept);
     return start(builder.build(), listen);
   }
@@ -135,7 +135,7 @@ final class Ports {
         .channelFactory(Sockets::plainServer)
         .sslContext(context)
         .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS)
-        .maxInboundMetadataSize(METADATA_BYTES_MAX)
+        .maxInboundMetadataSize(MAX_METADATA_BYTES)
         .flowControlWindow(FLOW_WINDOW_BYTES);
   }
 

@@ -12,9 +12,9 @@ import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.policy.CreateNamespace;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.GroupSettings;
@@ -33,12 +33,15 @@ final class Replicas {
 
   private final MetadataConfig config;
   private final RaftTransport transport;
-  private final DiskRoom disk;
+  private final DiskSpaceThresholds disk;
   private final Consumer<Throwable> fatal;
 
   /// @param disk on which the data is
   Replicas(
-      MetadataConfig config, RaftTransport transport, DiskRoom disk, Consumer<Throwable> fatal) {
+      MetadataConfig config,
+      RaftTransport transport,
+      DiskSpaceThresholds disk,
+      Consumer<Throwable> fatal) {
     this.config = config;
     this.transport = transport;
     this.disk = disk;
@@ -46,24 +49,24 @@ final class Replicas {
   }
 
   /// The replicas, and what that of group 0 says.
-  record Started(Groups groups, RootDirectory directory) {}
+  record Started(LocalGroups groups, RootGroupCache directory) {}
 
   /// Starts the groups that there are, and from now on those that are made.
   ///
   /// @param opened told of what is to be closed, as soon as anything runs
   /// @throws StartRefusedException if the data of a group cannot be served
-  Started start(InstantSource clock, Consumer<Groups> opened) throws StartRefusedException {
+  Started start(InstantSource clock, Consumer<LocalGroups> opened) throws StartRefusedException {
     if (firstVoters(MetadataGroup.usual(0)).size() == 1) {
-      new Foundings(config).requireNotes(0);
+      new BootstrapMarkers(config).requireNotes(0);
     }
     try {
       GroupReplica root = open(MetadataGroup.usual(0));
-      RootDirectory directory = new RootDirectory(root, clock);
-      Groups groups = new Groups(root, () -> directory.current().lastGroup(), OPENING);
+      RootGroupCache directory = new RootGroupCache(root, clock);
+      LocalGroups groups = new LocalGroups(root, () -> directory.current().lastGroup(), OPENING);
       opened.accept(groups);
       follow(groups, directory.current());
       root.onApplied(index -> followOrEnd(groups, directory.current()));
-      new Foundings(config).noteStart();
+      new BootstrapMarkers(config).noteStart();
       return new Started(groups, directory);
     } catch (StoreRefusedException e) {
       throw disk.explained(e) instanceof StartRefusedException full
@@ -81,7 +84,7 @@ final class Replicas {
     }
   }
 
-  private void followOrEnd(Groups groups, RootRows rows) {
+  private void followOrEnd(LocalGroups groups, RootGroupSnapshot rows) {
     try {
       follow(groups, rows);
     } catch (StartRefusedException | RuntimeException e) {
@@ -89,14 +92,14 @@ final class Replicas {
     }
   }
 
-  private void follow(Groups groups, RootRows rows) throws StartRefusedException {
+  private void follow(LocalGroups groups, RootGroupSnapshot rows) throws StartRefusedException {
     requireFormat(rows.formatLevel());
     groups.openUpTo(
         Math.max(config.dataGroups(), rows.lastGroup()), group -> open(rows.metadataGroup(group)));
   }
 
   private GroupReplica open(MetadataGroup group) {
-    Foundings foundings = new Foundings(config);
+    BootstrapMarkers foundings = new BootstrapMarkers(config);
     int number = group.number();
     List<String> voters = foundings.has(number) ? List.of() : firstVoters(group);
     GroupReplica replica = GroupReplica.start(settings(number, voters), transport);

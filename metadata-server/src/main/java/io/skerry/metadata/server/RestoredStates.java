@@ -21,13 +21,13 @@ import java.util.TreeMap;
 /// The states of all groups while a cluster is being restored, in a folder that goes afterwards.
 final class RestoredStates implements AutoCloseable {
   private final Path directory;
-  private final ServerFolders.Cluster cluster;
+  private final ServerDirectories.Cluster cluster;
   private final RestoredRoot root;
   private final RestoredRows rule;
   private final Map<Integer, MetadataStore> states = new TreeMap<>();
 
   RestoredStates(
-      Path directory, ServerFolders.Cluster cluster, RestoredRoot root, RestoredRows rule) {
+      Path directory, ServerDirectories.Cluster cluster, RestoredRoot root, RestoredRows rule) {
     this.directory = directory;
     this.cluster = cluster;
     this.root = root;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
-import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.ArrayList;
@@ -14,10 +14,10 @@ import java.util.Map;
 /// the cluster is.
 final class StatusPage {
   private final MetadataConfig config;
-  private final Groups groups;
+  private final LocalGroups groups;
   private final HealthCheck health;
 
-  StatusPage(MetadataConfig config, Groups groups, HealthCheck health) {
+  StatusPage(MetadataConfig config, LocalGroups groups, HealthCheck health) {
     this.config = config;
     this.groups = groups;
     this.health = health;

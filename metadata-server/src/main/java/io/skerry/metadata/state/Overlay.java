@@ -31,10 +31,10 @@ public final class Overlay implements StateReader {
 
   /// Rows beyond which what is read is not kept: commands that are refused read much and fill no
   /// batch.
-  private static final int KNOWN_MAX = 65_536;
+  private static final int MAX_KNOWN = 65_536;
 
   private final StateReader below;
-  private final Holds holds;
+  private final OpenFileLeases holds;
   private final TreeMap<RowKey<?>, Optional<Row>> changed = new TreeMap<>();
 
   /// The changes again, and in the lowest overlay what was read below: each command walks through
@@ -51,22 +51,22 @@ public final class Overlay implements StateReader {
 
   /// Over a state that nobody has files of open, or over another overlay, whose holds these are.
   public Overlay(StateReader below) {
-    this(below, below instanceof Overlay overlay ? overlay.holds : Holds.NONE);
+    this(below, below instanceof Overlay overlay ? overlay.holds : OpenFileLeases.NONE);
   }
 
-  public Overlay(StateReader below, Holds holds) {
+  public Overlay(StateReader below, OpenFileLeases holds) {
     this(below, holds, Optional.empty());
   }
 
   /// @param map the nodes and placement groups of the state below, if the caller knows them
-  public Overlay(StateReader below, Holds holds, Optional<ClusterMap> map) {
+  public Overlay(StateReader below, OpenFileLeases holds, Optional<ClusterMap> map) {
     this.below = below;
     this.holds = holds;
     this.map = map;
   }
 
   /// Who has files open.
-  public Holds holds() {
+  public OpenFileLeases holds() {
     return holds;
   }
 
@@ -140,7 +140,7 @@ public final class Overlay implements StateReader {
     tables.add(key.table());
     known.put(key, row);
     if (row.isPresent() && row.get() instanceof InlineBytes content) {
-      inlineBytes += content.sealed().length;
+      inlineBytes += content.encrypted().length;
     } else if (row.isPresent() && row.get() instanceof ExtendedAttribute attribute) {
       inlineBytes += attribute.value().length;
     }
@@ -260,7 +260,7 @@ public final class Overlay implements StateReader {
       return (Optional<R>) here;
     }
     Optional<R> found = below.get(key);
-    if (!(below instanceof Overlay) && !large(key) && known.size() < KNOWN_MAX) {
+    if (!(below instanceof Overlay) && !large(key) && known.size() < MAX_KNOWN) {
       known.put(key, (Optional<Row>) found);
     }
     return found;

@@ -28,7 +28,7 @@ public interface StateReader {
 
   /// Whether these rows are here as they were then, which counts as reading them. False if that is
   /// not known without reading them.
-  default boolean unchanged(Listed listed) {
+  default boolean unchanged(ListingDependencies listed) {
     return false;
   }
 

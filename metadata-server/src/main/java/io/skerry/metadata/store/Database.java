@@ -38,9 +38,9 @@ final class Database {
 
   /// Contents of small files are written once, beside the rows that compaction writes again and
   /// again.
-  private static final int BLOB_BYTES_MIN = 1 << 10;
+  private static final int MIN_BLOB_BYTES = 1 << 10;
 
-  private static final int OPEN_FILES_MAX = 256;
+  private static final int MAX_OPEN_FILES = 256;
   private static final int BLOOM_BITS = 10;
 
   /// Of the write buffer, for a filter of its keys: a name is looked for before it is made.
@@ -58,7 +58,7 @@ final class Database {
   private final RocksDB rocks;
   private final Options options;
   private final Path directory;
-  private final Tombstones tombstones;
+  private final TombstoneCompactor tombstones;
   private final OutcomeBounds outcomes;
   private final RowCache rows = new RowCache();
   private final LastChanges lastChanges = new LastChanges();
@@ -69,7 +69,7 @@ final class Database {
     this.rocks = rocks;
     this.options = options;
     this.directory = directory;
-    this.tombstones = new Tombstones(rocks);
+    this.tombstones = new TombstoneCompactor(rocks);
     this.outcomes = new OutcomeBounds(rocks);
   }
 
@@ -79,7 +79,7 @@ final class Database {
         new Options()
             .setCreateIfMissing(create)
             .setAtomicFlush(true)
-            .setMaxOpenFiles(OPEN_FILES_MAX)
+            .setMaxOpenFiles(MAX_OPEN_FILES)
             .setMaxBackgroundJobs(2)
             .setKeepLogFileNum(LOG_FILES_KEPT)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -91,7 +91,7 @@ final class Database {
             .setTargetFileSizeBase(FILE_BYTES)
             .setTargetFileSizeMultiplier(FILE_GROWTH)
             .setEnableBlobFiles(true)
-            .setMinBlobSize(BLOB_BYTES_MIN)
+            .setMinBlobSize(MIN_BLOB_BYTES)
             .setEnableBlobGarbageCollection(true)
             .setTableFormatConfig(
                 new BlockBasedTableConfig()
@@ -127,7 +127,7 @@ final class Database {
     return outcomes;
   }
 
-  Tombstones tombstones() {
+  TombstoneCompactor tombstones() {
     return tombstones;
   }
 

@@ -2,7 +2,7 @@ package io.skerry.metadata.store;
 
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.state.Listed;
+import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.proto.types.InodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -43,7 +43,7 @@ final class LastChanges {
   }
 
   /// Whether no later entry has changed any of it.
-  boolean noneAfter(Listed listed) {
+  boolean noneAfter(ListingDependencies listed) {
     long last = slots.get(slot(Table.DENTRY, listed.namespace(), listed.directory().value()));
     for (InodeId child : listed.children()) {
       last = Math.max(last, slots.get(slot(Table.INODE, listed.namespace(), child.value())));

@@ -39,7 +39,7 @@ public final class MetadataStore implements AutoCloseable {
   private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
 
   /// Replaced under the lock of the store, which views do not take.
-  private volatile Sight current;
+  private volatile SharedSnapshot current;
 
   private volatile boolean closed;
 
@@ -47,7 +47,7 @@ public final class MetadataStore implements AutoCloseable {
     this.directory = directory;
     this.identity = identity;
     database.lastChanges().beginAfter(index);
-    this.current = new Sight(database, index);
+    this.current = new SharedSnapshot(database, index);
   }
 
   /// Opens the state in this directory, or begins a new one if the directory is empty or missing.
@@ -90,7 +90,7 @@ public final class MetadataStore implements AutoCloseable {
     if (!ranges.isEmpty() || current.recent().full()) {
       write();
     }
-    Sight sight = current;
+    SharedSnapshot sight = current;
     OutcomeBounds outcomes = sight.database().outcomes();
     for (EncodedChange change : changes) {
       if (!change.range()) {
@@ -143,11 +143,11 @@ public final class MetadataStore implements AutoCloseable {
           "entry " + index + " cannot be written to " + directory + ": " + e.getMessage(), e);
     }
     database.retain(); // the present sight keeps it open
-    replace(new Sight(database, index));
+    replace(new SharedSnapshot(database, index));
   }
 
-  private void replace(Sight next) {
-    Sight last = current;
+  private void replace(SharedSnapshot next) {
+    SharedSnapshot last = current;
     current = next;
     last.release();
   }
@@ -161,7 +161,7 @@ public final class MetadataStore implements AutoCloseable {
   /// The rows as of the last commit. The caller closes the view.
   public StoreView view() {
     while (true) {
-      Sight sight = current;
+      SharedSnapshot sight = current;
       requireOpen();
       if (sight.retain()) {
         return new StoreView(sight);
@@ -279,7 +279,7 @@ public final class MetadataStore implements AutoCloseable {
     StateDirectory.point(directory, loaded.directory());
     current.database().deleteWhenClosed();
     loaded.lastChanges().beginAfter(index);
-    replace(new Sight(loaded, index));
+    replace(new SharedSnapshot(loaded, index));
     LOG.info("state at index {} loaded from a checkpoint", index);
     return true;
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// What was read lately of one database, decoded: a path is walked through the same few rows again
 /// and again, and each costs RocksDB several microseconds; a name is looked for before it is made.
 /// What is here has not changed in the database from its own index to now: whoever writes a row
-/// changes it here first, so any view may have it that is not older and knows no [RecentRows] of
+/// changes it here first, so any view may have it that is not older and knows no [UnflushedRows] of
 /// it.
 ///
 /// What must never happen is that a reader puts in what it read before a change and the change does

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.state.Listed;
+import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,13 +22,13 @@ import org.rocksdb.Slice;
 /// The rows at one moment: a RocksDB snapshot and the changes since, up to one entry. Used by one
 /// thread at a time and closed soon, since what it sees cannot be compacted away.
 public final class StoreView implements StateReader, AutoCloseable {
-  private final Sight sight;
+  private final SharedSnapshot sight;
   private final Database database;
   private final long index;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// @param sight a reference is held already and released on close
-  StoreView(Sight sight) {
+  StoreView(SharedSnapshot sight) {
     this.sight = sight;
     this.database = sight.database();
     this.index = sight.index();
@@ -64,7 +64,7 @@ public final class StoreView implements StateReader, AutoCloseable {
     if (key.table() == Table.OUTCOME && database.outcomes().excludes(key.bytes())) {
       return Optional.empty();
     }
-    RecentRows.Version changed = sight.recent().get(key, index);
+    UnflushedRows.Version changed = sight.recent().get(key, index);
     if (changed != null) {
       return (Optional<R>) changed.row();
     }
@@ -91,13 +91,13 @@ public final class StoreView implements StateReader, AutoCloseable {
     keys.forEach(key -> asked.add(Keys.of(key)));
     List<byte @Nullable []> values;
     try {
-      values = Neighbours.values(database.rocks(), sight.options(), asked);
+      values = SequentialMultiGet.values(database.rocks(), sight.options(), asked);
     } catch (RocksDBException e) {
       throw failed(e);
     }
     List<Optional<R>> rows = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      RecentRows.Version changed = sight.recent().get(keys.get(i), index);
+      UnflushedRows.Version changed = sight.recent().get(keys.get(i), index);
       rows.add(changed == null ? decoded(keys.get(i), values.get(i)) : (Optional<R>) changed.row());
     }
     return rows;
@@ -136,8 +136,8 @@ public final class StoreView implements StateReader, AutoCloseable {
 
   /// Gives so many rows in the order of their keys; a change hides what is stored.
   private void merge(RocksIterator stored, RowRange<?> range, int limit, Consumer<Row> rows) {
-    RecentRows.Changes changes = sight.recent().in(range, index);
-    RecentRows.Version changed = changes.next();
+    UnflushedRows.Changes changes = sight.recent().in(range, index);
+    UnflushedRows.Version changed = changes.next();
     int wanted = limit;
     while (wanted > 0 && (changed != null || stored.isValid())) {
       int order = changed == null ? 1 : order(changed.key(), stored);
@@ -167,7 +167,7 @@ public final class StoreView implements StateReader, AutoCloseable {
   }
 
   @Override
-  public boolean unchanged(Listed listed) {
+  public boolean unchanged(ListingDependencies listed) {
     checkOpen();
     return listed.index() <= index && database.lastChanges().noneAfter(listed);
   }

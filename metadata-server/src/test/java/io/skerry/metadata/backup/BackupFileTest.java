@@ -79,12 +79,12 @@ class BackupFileTest {
 
   private Path write(String name) throws IOException {
     Path file = directory.resolve(name);
-    BackupHead head = new BackupHead(7, CLUSTER, INCARNATION, 1, 5, master.newest().wrap(key));
-    List<BackupReading.Source> sources =
+    BackupHeader head = new BackupHeader(7, CLUSTER, INCARNATION, 1, 5, master.newest().wrap(key));
+    List<BackupScan.Source> sources =
         List.of(
-            new BackupReading.Source(identity(1), new StoreSight(data)),
-            new BackupReading.Source(identity(0), new StoreSight(root)));
-    try (BackupReading reading = new BackupReading(head, key, sources);
+            new BackupScan.Source(identity(1), new StoreSight(data)),
+            new BackupScan.Source(identity(0), new StoreSight(root)));
+    try (BackupScan reading = new BackupScan(head, key, sources);
         DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
       while (!reading.ended()) {
         byte[] part = reading.next();

@@ -12,9 +12,9 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
@@ -95,7 +95,7 @@ class RestoredRowsTest {
 
   @Test
   void whatWasDeadThenIsForgotten() {
-    assertEquals(List.of(), restored(HeldChunk.class));
+    assertEquals(List.of(), restored(RetainedChunk.class));
     assertEquals(Optional.empty(), rule.restored(SampleRows.CHUNK_ROW.withLiveBytes(0)));
     assertEquals(Optional.of(SampleRows.CHUNK_ROW), rule.restored(SampleRows.CHUNK_ROW));
   }

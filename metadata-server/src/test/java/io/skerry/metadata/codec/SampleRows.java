@@ -2,27 +2,24 @@ package io.skerry.metadata.codec;
 
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupHolds;
-import io.skerry.metadata.model.BoundCoding;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.IdRange;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
@@ -30,36 +27,39 @@ import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MasterKeyUse;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Recount;
+import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
@@ -85,10 +85,10 @@ public final class SampleRows {
   public static final Chunk CHUNK_ROW =
       new Chunk(CHUNK, 3, 21, 2, 12, 16 << 20, 0xdeadbeef, (16 << 20) - 1);
   static final Chunk CODED =
-      CHUNK_ROW.withFragments(
-          new Chunk.Coded(new Coding(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
+      CHUNK_ROW.withShards(
+          new Chunk.Coded(new ErasureScheme(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
           /* copies= */ false);
-  static final Chunk FRAGMENT =
+  static final Chunk SHARD =
       new Chunk(
           ChunkId.of(0xabcdef012345L, 1, 51),
           3,
@@ -162,8 +162,8 @@ public final class SampleRows {
                   new FeedBatch.What(new InodeId(18), FileType.DIRECTORY, 0, 0, true),
                   "user/bob")));
 
-  static final Trashed TRASHED =
-      new Trashed(
+  static final TrashedInode TRASHED =
+      new TrashedInode(
           3, 12, new InodeId(17), new InodeId(4), new Name("old"), 3, 1000, 1_700_000_000_000L);
 
   public static final List<Row> ALL =
@@ -199,7 +199,7 @@ public final class SampleRows {
           INODE.relaid(),
           INODE.withExtras(INODE.extras().withKeyKnown(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
-          new Fragmented(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
+          new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
           new LinkName(3, new InodeId(17), new InodeId(4), new Name("again")),
           FEED,
@@ -207,30 +207,30 @@ public final class SampleRows {
           EXTENT,
           CHUNK_ROW,
           CODED,
-          FRAGMENT,
+          SHARD,
           new Allocation(77, CHUNK, 3, 21, 2),
-          new Debt(4, 21, CHUNK),
-          new Debt(4, 21, CHUNK, true),
-          new Divergence(21, 4, 1_700_000_000_000L, true, 2, 3),
+          new MissingReplica(4, 21, CHUNK),
+          new MissingReplica(4, 21, CHUNK, true),
+          new Inconsistency(21, 4, 1_700_000_000_000L, true, 2, 3),
           new Garbage(CHUNK, 21, 1_700_000_000_000L, List.of(1, 2, 3)),
           INLINE_BYTES,
           new Backup(7, 1_700_000_000_000L, 1_700_000_000_001L, "admin/admin", true),
-          new BackupHolds(
-              List.of(new BackupHolds.Hold(7, CHUNK), new BackupHolds.Hold(8, BackupHolds.ANY))),
-          new HeldChunk(7, CHUNK),
+          new BackupPins(
+              List.of(new BackupPins.Hold(7, CHUNK), new BackupPins.Hold(8, BackupPins.ANY))),
+          new RetainedChunk(7, CHUNK),
           new FileKey(3, 12, new WrappedKey(1, new byte[] {1, -1, 0}), 8, true),
           new FileKey(3, 13, new WrappedKey(7, new byte[] {2, -1}), 0, false),
-          new FormerKey(3, 2, new byte[] {5, -2}),
-          new FormerKey(3, 1, new byte[0]),
+          new RetiredKey(3, 2, new byte[] {5, -2}),
+          new RetiredKey(3, 1, new byte[0]),
           new MetadataGroup(2, List.of("h:1"), List.of("m1")),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
-          new MasterKeyUse(2, "3f2a9c01d4e5", 1_700_000_000_000L),
+          new ActiveMasterKey(2, "3f2a9c01d4e5", 1_700_000_000_000L),
           new Session(77, "user/alice", 12, 1_700_000_000_000L),
           new Session(78, "user/bob", 1, 1_700_000_000_001L, true, 3, List.of()),
           new Session(79, "user/bob", 1, 0).withAwaitedIn(List.of(2, 5)),
           new OutcomeRecord(77, 13, 0, "", List.of(17L, -1L), List.of(CHUNK, new ChunkId(1, 2))),
           new OutcomeRecord(77, 14, 2, "File exists", List.of(), List.of()),
-          new Detached(6, 3, new InodeId(99)),
+          new DetachedInode(6, 3, new InodeId(99)),
           new DirectoryQuota(
               3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17),
           new Counter(Counter.Kind.INODE, 3, Long.MAX_VALUE),
@@ -249,8 +249,8 @@ public final class SampleRows {
                   16 << 20,
                   4_096,
                   Compression.ZSTD,
-                  Optional.of(new Namespace.CodingRule(new Coding(4, 2), 3_600)),
-                  SiteCopies.ANYWHERE),
+                  Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), 3_600)),
+                  SiteReplicas.ANYWHERE),
               new byte[] {7},
               1,
               new Namespace.Quota(1L << 41, 5_000_000),
@@ -292,7 +292,7 @@ public final class SampleRows {
                       0,
                       Compression.NONE,
                       Optional.empty(),
-                      SiteCopies.parse("a=2,b=1")),
+                      SiteReplicas.parse("a=2,b=1")),
                   new byte[] {7},
                   1)
               .withRoles(
@@ -303,10 +303,12 @@ public final class SampleRows {
           new PlacementGroup(21, 2, List.of(4, 5, 6)),
           MOVING,
           new PlacementGroup(24, 1, List.of(5)).in(23),
-          new PlacementGroup(25, 1, List.of(4, 5, 6)).at(SiteCopies.parse("a=2,b=1")),
+          new PlacementGroup(25, 1, List.of(4, 5, 6)).at(SiteReplicas.parse("a=2,b=1")),
           new PlacementGroup(27, 1, List.of(5))
               .in(26)
-              .at("b", new BoundCoding(new Coding(2, 3), SiteCopies.parse("a=2,b=1"))),
+              .at(
+                  "b",
+                  new SiteErasureCoding(new ErasureScheme(2, 3), SiteReplicas.parse("a=2,b=1"))),
           new PlacementGroup(28, 1, List.of(5)).in(28).withClosed(true),
           new PlacementGroup(29, 1, List.of(5)).in(28).asDissolved(),
           DRAINED,
@@ -336,9 +338,9 @@ public final class SampleRows {
               List.of(
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
-          new Recount(3, new InodeId(44), Optional.of(new Name("a"))),
+          new QuotaScan(3, new InodeId(44), Optional.of(new Name("a"))),
           LOCK,
-          new LockHolding(77, 9, 3, new InodeId(17), 2));
+          new LockFence(77, 9, 3, new InodeId(17), 2));
 
   private SampleRows() {}
 }

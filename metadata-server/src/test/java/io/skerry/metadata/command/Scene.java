@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.cluster.AdoptRoot;
-import io.skerry.metadata.command.erasure.CodeChunk;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
+import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
@@ -22,25 +22,25 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.query.Lookup;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
-import io.skerry.metadata.rules.chunk.InlineRoom;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.InlineCapacity;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.metadata.state.Holds;
 import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SealedLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -60,7 +60,7 @@ public final class Scene {
   public static final WrappedKey KEY = new WrappedKey(1, new byte[40]);
 
   private final MemoryStore store = new MemoryStore();
-  private Holds holds = Holds.NONE;
+  private OpenFileLeases holds = OpenFileLeases.NONE;
   private long now = 1_000_000_000_000_000L;
 
   public Scene() {
@@ -75,13 +75,13 @@ public final class Scene {
 
   /// From now on the group keeps files up to this size itself.
   public void keepInline(int bytes) {
-    AdoptRoot now = adoption(1);
+    ImportClusterMap now = adoption(1);
     List<Namespace> spaces =
         now.namespaces().stream().map(space -> space.withInlineBytes(bytes)).toList();
-    done(new AdoptRoot(5, 1, now.cluster(), 0, List.of(), List.of(), spaces));
+    done(new ImportClusterMap(5, 1, now.cluster(), 0, List.of(), List.of(), spaces));
   }
 
-  public static AdoptRoot adoption(int epoch) {
+  public static ImportClusterMap adoption(int epoch) {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= 4; id++) {
       Node.Place place = new Node.Place(id % 2 == 0 ? "a" : "b", "r1");
@@ -89,7 +89,7 @@ public final class Scene {
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "host:" + id, true, space));
     }
     Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 16 << 20);
-    return new AdoptRoot(
+    return new ImportClusterMap(
         5,
         1,
         new ClusterIdentity("test", INCARNATION, FormatLevel.NEWEST, 1),
@@ -114,7 +114,7 @@ public final class Scene {
   }
 
   /// Who has files open from now on.
-  public void holds(Holds now) {
+  public void holds(OpenFileLeases now) {
     holds = now;
   }
 
@@ -185,58 +185,58 @@ public final class Scene {
 
   /// An empty file without chunks.
   public Inode file(Caller caller, String path, int mode) {
-    done(create(caller, path, mode, new ChunkDemand(0, 0, 0, List.of(), 0)));
+    done(create(caller, path, mode, new AllocationRequest(0, 0, 0, List.of(), 0)));
     return stat(path);
   }
 
-  public CreateFile create(Caller caller, String path, int mode, ChunkDemand demand) {
+  public CreateFile create(Caller caller, String path, int mode, AllocationRequest demand) {
     return new CreateFile(
         tick(), caller, at(path), Mode.of(mode), new CreateFile.Empty(KEY, demand));
   }
 
   public List<ChunkId> chunks(Caller caller, long session, int count) {
-    ChunkDemand demand = new ChunkDemand(session, count, tick(), List.of(), 0);
+    AllocationRequest demand = new AllocationRequest(session, count, tick(), List.of(), 0);
     return done(new AllocateChunks(caller, NAMESPACE, demand, List.of())).chunks();
   }
 
   /// Keys for files that are made with their content.
   public List<Long> fileKeys(Caller caller, long session, int count) {
-    ChunkDemand none = new ChunkDemand(session, 0, 0, List.of(), 0);
+    AllocationRequest none = new AllocationRequest(session, 0, 0, List.of(), 0);
     List<WrappedKey> wrapped = Collections.nCopies(count, KEY);
     return done(new AllocateChunks(caller, NAMESPACE, none, wrapped)).ids();
   }
 
   /// Brings a stripe of one placement group for each node.
-  public AdoptRoot stripe(int first, List<Integer> nodes) {
+  public ImportClusterMap stripe(int first, List<Integer> nodes) {
     List<PlacementGroup> stripe = new ArrayList<>();
     for (int i = 0; i < nodes.size(); i++) {
       stripe.add(new PlacementGroup(first + i, 1, List.of(nodes.get(i))).in(first));
     }
-    AdoptRoot now = adoption(1);
+    ImportClusterMap now = adoption(1);
     long version = store.get(MapVersion.only()).orElseThrow().version() + 1;
-    return new AdoptRoot(5, 1, now.cluster(), version, List.of(), stripe, List.of());
+    return new ImportClusterMap(5, 1, now.cluster(), version, List.of(), stripe, List.of());
   }
 
   /// What a worker commits when it has written a fragment to each chunk of a stripe.
-  public CodeChunk coded(
-      Caller worker, long session, Chunk chunk, Coding coding, List<ChunkId> to) {
+  public CommitErasureCoding coded(
+      Caller worker, long session, Chunk chunk, ErasureScheme coding, List<ChunkId> to) {
     int blockBytes = store.get(Namespace.key(NAMESPACE)).orElseThrow().policy().blockBytes();
-    int blocks = SealedLayout.blocks(chunk.length(), blockBytes);
+    int blocks = BlockLayout.blocks(chunk.length(), blockBytes);
     List<ChunkReceipt> receipts = new ArrayList<>();
     for (int i = 0; i < to.size(); i++) {
-      int length = coding.fragmentBytes(blocks, blockBytes, i);
+      int length = coding.shardBytes(blocks, blockBytes, i);
       receipts.addAll(written(session, to.get(i), 0, length, 1).receipts());
     }
-    return new CodeChunk(worker, session, chunk.id(), coding, receipts, nowMillis());
+    return new CommitErasureCoding(worker, session, chunk.id(), coding, receipts, nowMillis());
   }
 
   /// A chunk with receipts of so many members of its placement group.
-  public NewChunk written(long session, ChunkId chunk, long offset, int length, int copies) {
+  public NewChunk written(long session, ChunkId chunk, long offset, int length, int replicas) {
     Optional<Allocation> row = store.get(Allocation.key(session, chunk));
     int pg = row.map(Allocation::pg).orElse(1);
     PlacementGroup group = store.get(PlacementGroup.key(pg)).orElseThrow();
     List<ChunkReceipt> receipts = new ArrayList<>();
-    for (int node : group.nodes().subList(0, copies)) {
+    for (int node : group.nodes().subList(0, replicas)) {
       receipts.add(
           new ChunkReceipt(INCARNATION, pg, group.epoch(), node, chunk, length, (int) chunk.low()));
     }
@@ -245,11 +245,14 @@ public final class Scene {
 
   /// A chunk that comes with its bytes, for the group to keep.
   public static NewChunk inline(ChunkId chunk, long offset, int length) {
-    byte[] sealed = new byte[length + SealedLayout.TAG_BYTES];
-    Arrays.fill(sealed, (byte) chunk.low());
-    InlineRoom room = new InlineRoom(2, 1L << 40);
+    byte[] encrypted = new byte[length + BlockLayout.TAG_BYTES];
+    Arrays.fill(encrypted, (byte) chunk.low());
+    InlineCapacity room = new InlineCapacity(2, 1L << 40);
     return new NewChunk(
-        offset, chunk, length, new NewChunk.Inline(sealed, SealedLayout.checksum(sealed), room));
+        offset,
+        chunk,
+        length,
+        new NewChunk.Inline(encrypted, BlockLayout.checksum(encrypted), room));
   }
 
   public CommitFile commit(Caller caller, long session, Inode file, NewChunk... chunks) {

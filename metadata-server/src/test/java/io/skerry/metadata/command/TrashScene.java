@@ -20,29 +20,29 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// Short words for what people do with the trash of a scene's namespace.
-public record TrashScene(Scene scene) {
+public record TrashScene(Scene fixture) {
   /// How long what is removed can be brought back.
   public void keep(long seconds) {
-    scene.done(NamespaceUpdates.trash(ADMIN, "demo", seconds));
+    fixture.done(NamespaceUpdates.trash(ADMIN, "demo", seconds));
   }
 
   /// Removes a file or tree and answers its number in the trash.
   public long remove(Caller caller, String path) {
-    return scene.done(new DeleteTree(scene.tick(), caller, at(path))).ids().get(1);
+    return fixture.done(new DeleteTree(fixture.tick(), caller, at(path))).ids().get(1);
   }
 
   public RestoreTrash restore(Caller caller, long number) {
-    return new RestoreTrash(scene.tick(), caller, NAMESPACE, number, Optional.empty());
+    return new RestoreTrash(fixture.tick(), caller, NAMESPACE, number, Optional.empty());
   }
 
   public RestoreTrash restore(Caller caller, long number, String target) {
-    return new RestoreTrash(scene.tick(), caller, NAMESPACE, number, Optional.of(at(target)));
+    return new RestoreTrash(fixture.tick(), caller, NAMESPACE, number, Optional.of(at(target)));
   }
 
   /// Removes things for good and answers how many went.
   public long empty(Caller caller, Long... numbers) {
-    EmptyTrash command = new EmptyTrash(scene.tick(), caller, NAMESPACE, List.of(numbers));
-    Outcome.Done done = scene.done(command);
+    EmptyTrash command = new EmptyTrash(fixture.tick(), caller, NAMESPACE, List.of(numbers));
+    Outcome.Done done = fixture.done(command);
     return done.ids().get(0);
   }
 
@@ -51,7 +51,8 @@ public record TrashScene(Scene scene) {
     List<String> paths = new ArrayList<>();
     long before = Long.MAX_VALUE;
     do {
-      ListTrash.Page page = new ListTrash(caller, NAMESPACE, path, before, 2).answer(scene.store());
+      ListTrash.Page page =
+          new ListTrash(caller, NAMESPACE, path, before, 2).answer(fixture.store());
       page.found().forEach(found -> paths.add(found.path()));
       before = page.next();
     } while (before != 0);
@@ -63,6 +64,6 @@ public record TrashScene(Scene scene) {
     OptionalLong never = OptionalLong.empty();
     AttributeChange change =
         new AttributeChange(OptionalInt.of(mode), none, none, never, never, false, false);
-    scene.done(new SetAttributes(scene.tick(), caller, at(path), change));
+    fixture.done(new SetAttributes(fixture.tick(), caller, at(path), change));
   }
 }

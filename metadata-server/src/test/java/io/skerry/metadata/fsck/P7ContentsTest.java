@@ -5,17 +5,17 @@ import static io.skerry.metadata.command.Scene.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.backup.AdoptBackups;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.backup.ImportBackups;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -24,7 +24,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.Change;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,35 +34,36 @@ import org.junit.jupiter.api.Test;
 
 /// Who is told that chunks are out of reach learns which files they are of.
 class P7ContentsTest {
-  private static final Finding AWAY =
-      new Finding("/demo/d/f", "2000 bytes are out of reach, on s1, s2, s3");
+  private static final FsckFinding AWAY =
+      new FsckFinding("/demo/d/f", "2000 bytes are out of reach, on s1, s2, s3");
 
-  private final Scene scene = new Scene(500);
-  private final long session = scene.session(ALICE);
-  private final ChunkId id = scene.chunks(ALICE, session, 1).getFirst();
+  private final Scene fixture = new Scene(500);
+  private final long session = fixture.session(ALICE);
+  private final ChunkId id = fixture.chunks(ALICE, session, 1).getFirst();
 
   @BeforeEach
   void aFileOnThreeNodesAndOneWithTheMetadata() {
-    scene.directory(ALICE, "d", 0755);
-    Inode file = scene.file(ALICE, "d/f", 0644);
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, id, 0, 2_000, 3)));
-    ChunkId small = scene.chunks(ALICE, session, 1).getFirst();
-    scene.done(
-        scene.commit(ALICE, session, scene.file(ALICE, "small", 0644), Scene.inline(small, 0, 9)));
+    fixture.directory(ALICE, "d", 0755);
+    Inode file = fixture.file(ALICE, "d/f", 0644);
+    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, id, 0, 2_000, 3)));
+    ChunkId small = fixture.chunks(ALICE, session, 1).getFirst();
+    fixture.done(
+        fixture.commit(
+            ALICE, session, fixture.file(ALICE, "small", 0644), Scene.inline(small, 0, 9)));
     put(new PlacementGroup(chunk().pg(), 1, List.of(1, 2, 3)));
   }
 
   private Chunk chunk() {
-    return scene.store().get(Chunk.key(id)).orElseThrow();
+    return fixture.store().get(Chunk.key(id)).orElseThrow();
   }
 
   private void put(Row row) {
-    scene.store().commit(scene.store().appliedIndex() + 1, List.of(new Change.Put(row)));
+    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(row)));
   }
 
-  private List<Finding> without(Integer... nodes) {
-    Examination examination = new Examination(scene.store(), Set.of(nodes));
-    List<Finding> findings = new ArrayList<>();
+  private List<FsckFinding> without(Integer... nodes) {
+    FsckScan examination = new FsckScan(fixture.store(), Set.of(nodes));
+    List<FsckFinding> findings = new ArrayList<>();
     while (!examination.ended()) {
       findings.addAll(examination.step(1));
     }
@@ -71,22 +72,23 @@ class P7ContentsTest {
 
   @Test
   void oneCopyIsEnoughAndEveryNameOfAFileWithoutOneIsTold() {
-    scene.done(new MakeLink(scene.tick(), ALICE, at("d/f"), at("again")));
+    fixture.done(new MakeLink(fixture.tick(), ALICE, at("d/f"), at("again")));
 
     assertEquals(List.of(), without(1, 2, 4));
-    assertEquals(List.of(AWAY, new Finding("/demo/again", AWAY.what())), without(1, 2, 3));
+    assertEquals(List.of(AWAY, new FsckFinding("/demo/again", AWAY.what())), without(1, 2, 3));
   }
 
   @Test
   void aCopyThatIsOwedOrDamagedIsNone() {
-    put(new Debt(3, chunk().pg(), id));
+    put(new MissingReplica(3, chunk().pg(), id));
     assertEquals(
-        List.of(new Finding("/demo/d/f", "2000 bytes are out of reach, on s1, s2")), without(1, 2));
+        List.of(new FsckFinding("/demo/d/f", "2000 bytes are out of reach, on s1, s2")),
+        without(1, 2));
 
-    put(new Debt(1, chunk().pg(), id, /* replace= */ true));
-    put(new Debt(2, chunk().pg(), id, /* replace= */ true));
+    put(new MissingReplica(1, chunk().pg(), id, /* replace= */ true));
+    put(new MissingReplica(2, chunk().pg(), id, /* replace= */ true));
     assertEquals(
-        List.of(new Finding("/demo/d/f", "of 2000 bytes no good copy is known")), without());
+        List.of(new FsckFinding("/demo/d/f", "of 2000 bytes no good copy is known")), without());
   }
 
   @Test
@@ -101,7 +103,7 @@ class P7ContentsTest {
     put(new PlacementGroup(pg, 2, 3, members));
     assertEquals(
         List.of(
-            new Finding(
+            new FsckFinding(
                 "/demo/d/f", "2000 bytes may still be on s3, being replaced: try to read them")),
         without(1, 2));
     assertEquals(List.of(AWAY), without(1, 2, 3));
@@ -112,11 +114,11 @@ class P7ContentsTest {
 
   /// Fragment n lies on node n + 1.
   private Chunk.Coded code() {
-    Chunk.Coded coded = new Chunk.Coded(new Coding(2, 2), new ChunkId(id.high(), 1_000), 0);
-    put(chunk().withFragments(coded, /* copies= */ false));
+    Chunk.Coded coded = new Chunk.Coded(new ErasureScheme(2, 2), new ChunkId(id.high(), 1_000), 0);
+    put(chunk().withShards(coded, /* copies= */ false));
     for (int i = 0; i < 4; i++) {
       put(new PlacementGroup(10 + i, 1, List.of(1 + i)).in(10));
-      ChunkId part = coded.fragment(i);
+      ChunkId part = coded.shard(i);
       put(new Chunk(part, 1, 10 + i, 1, 1, 1_000, 0, 1, 0, Optional.empty(), Optional.of(id)));
     }
 
@@ -139,46 +141,48 @@ class P7ContentsTest {
         "former copies of 2000 bytes may still be on s2, s4: they go if the file is deleted";
 
     assertEquals(List.of(), without(1, 3));
-    assertEquals(List.of(new Finding("/demo/d/f", AWAY.what() + "; " + former)), without(1, 2, 3));
+    assertEquals(
+        List.of(new FsckFinding("/demo/d/f", AWAY.what() + "; " + former)), without(1, 2, 3));
 
     for (int i = 0; i < 3; i++) {
-      put(new Debt(1 + i, 10 + i, coded.fragment(i)));
+      put(new MissingReplica(1 + i, 10 + i, coded.shard(i)));
     }
-    assertEquals(List.of(new Finding("/demo/d/f", former)), without());
+    assertEquals(List.of(new FsckFinding("/demo/d/f", former)), without());
   }
 
   @Test
   void filesUnderAnErasedKeyAreNamedThoughTheNamespaceHasAnotherOne() {
-    Namespace demo = scene.store().get(Namespace.key(1)).orElseThrow();
+    Namespace demo = fixture.store().get(Namespace.key(1)).orElseThrow();
     adopt(demo.withKey(new byte[0], 1));
     adopt(demo.withKey(demo.wrappedKey(), 2));
 
     assertEquals(
         List.of(
-            new Finding("/demo/d/f", "the key of 2000 bytes was erased"),
-            new Finding("/demo/small", "the key of 9 bytes was erased")),
+            new FsckFinding("/demo/d/f", "the key of 2000 bytes was erased"),
+            new FsckFinding("/demo/small", "the key of 9 bytes was erased")),
         without());
   }
 
   private void adopt(Namespace row) {
-    ClusterIdentity cluster = scene.store().get(ClusterIdentity.only()).orElseThrow();
-    scene.done(new AdoptRoot(0, row.group(), cluster, 0, List.of(), List.of(), List.of(row)));
+    ClusterIdentity cluster = fixture.store().get(ClusterIdentity.only()).orElseThrow();
+    fixture.done(
+        new ImportClusterMap(0, row.group(), cluster, 0, List.of(), List.of(), List.of(row)));
   }
 
   @Test
   void aRemovedFileIsNotToldByThePathThatItHad() {
-    long number = scene.stat("d/f").id().value();
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
+    long number = fixture.stat("d/f").id().value();
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
 
     String subject = "removed file " + number + " of /demo (in the trash, or still open)";
-    assertEquals(List.of(new Finding(subject, AWAY.what())), without(1, 2, 3));
+    assertEquals(List.of(new FsckFinding(subject, AWAY.what())), without(1, 2, 3));
   }
 
   @Test
   void whatOnlyBackupsHoldIsSummedUp() {
-    scene.done(new AdoptBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
-    scene.done(new Truncate(scene.tick(), ALICE, at("d/f"), 0));
+    fixture.done(new ImportBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("d/f"), 0));
 
-    assertEquals(List.of(new Finding("what only backups hold", AWAY.what())), without(1, 2, 3));
+    assertEquals(List.of(new FsckFinding("what only backups hold", AWAY.what())), without(1, 2, 3));
   }
 }

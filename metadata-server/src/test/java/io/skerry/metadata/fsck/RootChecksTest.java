@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.User;
@@ -34,7 +34,7 @@ class RootChecksTest {
           new PlacementGroup(2, 1, List.of(2)).in(1),
           new Counter(Counter.Kind.NAMESPACE, 0, 2),
           new Namespace(1, "erased", 0, 0, 0, 1, POLICY, new byte[0], 2),
-          new FormerKey(1, 1, new byte[0]),
+          new RetiredKey(1, 1, new byte[0]),
           new Namespace(2, "alone", 0, 0, 0, 2, POLICY, new byte[1], 1),
           MetadataGroup.usual(2),
           new UserGroup("alice", 1000),
@@ -50,7 +50,7 @@ class RootChecksTest {
     MemoryStore store = new MemoryStore();
     store.commit(1, SOUND.stream().<Change>map(Change.Put::new).toList());
     store.commit(2, List.of(new Change.Delete(lost)));
-    return Examination.ofRoot(store).step(100).stream().map(Finding::subject).toList();
+    return FsckScan.ofRoot(store).step(100).stream().map(FsckFinding::subject).toList();
   }
 
   @Test

@@ -73,7 +73,7 @@ final class SessionLeasesTest {
   @Test
   void aUserHasOnlySoManyWhateverHisTokensMayDo() {
     commit(new Session(2, "user/alice (read)", 0, 0));
-    for (int i = 1; i < SessionLeases.SESSIONS_MAX; i++) {
+    for (int i = 1; i < SessionLeases.MAX_SESSIONS; i++) {
       assertTrue(leases.admit("user/alice"));
     }
     assertFalse(leases.admit("user/alice"));

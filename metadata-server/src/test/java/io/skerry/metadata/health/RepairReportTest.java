@@ -7,19 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.session.AwaitSession;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.repair.AwaitedWriters;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.LoneChunks;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
-import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /// What operators are told of repair. Nodes 1 and 2 are full members; node 3 is to go.
 class RepairReportTest {
   private final Overlay state = new Overlay(new Scene().store());
-  private final RepairFacts facts = new RepairFacts(List.of(state));
+  private final RepairState facts = new RepairState(List.of(state));
 
   /// @param states of node 3 and those after it
   private static PlacementGroup group(int id, State... states) {
@@ -95,11 +95,11 @@ class RepairReportTest {
 
     state.delete(given.key());
     state.put(LoneChunks.of(1, 1, 100));
-    group.full().forEach(node -> state.put(new Debt(node, 1, chunk(1))));
+    group.full().forEach(node -> state.put(new MissingReplica(node, 1, chunk(1))));
     assertTrue(new AwaitedWriters(facts).need(group), "committed, and only on who leaves");
-    state.delete(Debt.key(4, 1, chunk(1)));
+    state.delete(MissingReplica.key(4, 1, chunk(1)));
     assertFalse(new AwaitedWriters(facts).need(group));
-    state.put(new Debt(4, 1, chunk(2)));
+    state.put(new MissingReplica(4, 1, chunk(2)));
     assertFalse(new AwaitedWriters(facts).need(group), "all owe something, but not the same");
   }
 
@@ -125,15 +125,15 @@ class RepairReportTest {
     state.put(new Counter(Counter.Kind.CHUNK, 0, chunks));
     state.put(Sweep.begin(1, 4, 2).at(chunk(chunks / 2)));
     for (int i = 1; i <= 1_000; i++) {
-      state.put(new Debt(4, 1, chunk(3L * i)));
+      state.put(new MissingReplica(4, 1, chunk(3L * i)));
     }
     List<PlacementGroup> groups =
         List.of(
             group(1, State.LEAVING, State.FILLING),
             group(2, State.FULL),
             group(3, State.LEAVING, State.FULL));
-    double copies = (double) new RepairBacklog(groups, node -> node != 3).copies(facts);
-    assertEquals(1_000 + 5_000 + 10_000, copies, 500);
+    double replicas = (double) new RepairBacklog(groups, node -> node != 3).replicas(facts);
+    assertEquals(1_000 + 5_000 + 10_000, replicas, 500);
   }
 
   @Test
@@ -162,8 +162,8 @@ class RepairReportTest {
   @Test
   void whoMayLackChunksDoesNotStandInForANodeInMaintenance() {
     List<PlacementGroup> shared = List.of(group(1, State.MOVING, State.FILLING));
-    state.put(new Divergence(1, 2, 0, true, 0, 0));
-    state.put(new Debt(3, 1, chunk(1)));
+    state.put(new Inconsistency(1, 2, 0, true, 0, 0));
+    state.put(new MissingReplica(3, 1, chunk(1)));
     assertTrue(facts.differingBeside(1, shared));
     assertFalse(facts.differingBeside(2, shared));
     assertEquals(1, facts.owedBeside(1, shared, 10).size());
@@ -173,7 +173,7 @@ class RepairReportTest {
   void fragmentsThatCouldLieAtAnotherSiteAreNamed() {
     state.put(new PlacementGroup(7, 1, List.of(1)).in(7));
     state.put(new PlacementGroup(8, 1, List.of(2)).in(7));
-    assertEquals(List.of(), RepairReport.crowding(new RootRows(1, state)));
+    assertEquals(List.of(), RepairReport.crowding(new RootGroupSnapshot(1, state)));
 
     state.put(new PlacementGroup(8, 2, List.of(3)).in(7));
 
@@ -181,7 +181,7 @@ class RepairReportTest {
         List.of(
             "1 stripes have more fragments at one site or in one rack than they need to, until"
                 + " balancing finds room for them: pg/7, pg/8"),
-        RepairReport.crowding(new RootRows(2, state)));
+        RepairReport.crowding(new RootGroupSnapshot(2, state)));
   }
 
   @Test
@@ -197,11 +197,13 @@ class RepairReportTest {
   void aNodeThatIsUpAndNotComparedIsAProblem() {
     Node down = state.get(Node.key(2)).orElseThrow();
     state.put(down.withState(false, down.address(), down.space()));
-    state.put(Divergence.uncompared(1, 1, 0));
-    state.put(Divergence.uncompared(1, 2, 0));
+    state.put(Inconsistency.unverified(1, 1, 0));
+    state.put(Inconsistency.unverified(1, 2, 0));
     List<HealthProblem> problems = new ArrayList<>();
     assertEquals(
-        0, new DivergenceReport(List.of(state), new RootRows(1, state)).addProblems(problems));
+        0,
+        new InconsistencyReport(List.of(state), new RootGroupSnapshot(1, state))
+            .addProblems(problems));
     assertEquals(
         List.of("storage node s1"), problems.stream().map(HealthProblem::subject).toList());
     assertTrue(problems.getFirst().what().contains("not compared"));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.replication.SweepStep;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -36,7 +36,7 @@ final class SweepOrderTest {
     steps(2);
     member(2, State.SURPLUS);
     steps(2);
-    assertEquals(20, state.scan(Debt.of(4), 100).size());
+    assertEquals(20, state.scan(MissingReplica.of(4), 100).size());
     steps(6);
     assertEquals(20, garbage());
   }

@@ -76,7 +76,7 @@ class VoterPlanTest {
   void waitsWhileTheRestCouldNotDecide() {
     Set<String> wanted = Set.of("b:1", "c:1");
     Step step = plan("b:1", THREE, List.of("a:1", "b:1"), wanted).next();
-    assertTrue(assertInstanceOf(Step.Wait.class, step).why().contains("2 of 2"));
+    assertTrue(assertInstanceOf(Step.Wait.class, step).reason().contains("2 of 2"));
     assertEquals(new Step.Remove("a:1"), plan("b:1", THREE, List.of("b:1", "c:1"), wanted).next());
   }
 

@@ -22,10 +22,11 @@ import java.util.function.ToDoubleFunction;
 final class BalanceWorld {
   static final long GIB = 1L << 30;
   static final int PER_NODE = 16;
-  static final BalancePlanner.Rule RULE = new BalancePlanner.Rule(10, 16, PER_NODE);
+  static final RebalancePlanner.Rule RULE = new RebalancePlanner.Rule(10, 16, PER_NODE);
 
-  private static final int COPIES = 3;
-  private static final Namespace.Policy POLICY = new Namespace.Policy(COPIES, 2, 65_536, 16 << 20);
+  private static final int REPLICAS = 3;
+  private static final Namespace.Policy POLICY =
+      new Namespace.Policy(REPLICAS, 2, 65_536, 16 << 20);
 
   /// What a node copies in one round.
   private static final long COPIED = 32 * GIB;
@@ -43,7 +44,7 @@ final class BalanceWorld {
   private final SortedMap<Integer, Integer> changedAt = new TreeMap<>();
 
   /// Bytes of a group that are on a node.
-  private final SortedMap<Long, Long> copies = new TreeMap<>();
+  private final SortedMap<Long, Long> replicas = new TreeMap<>();
 
   /// Bytes of a group that were written while a node moved out of it.
   private final SortedMap<Long, Long> missed = new TreeMap<>();
@@ -69,7 +70,7 @@ final class BalanceWorld {
   void form() {
     for (List<Integer> members :
         PlacementGroupPlanner.plan(
-            List.copyOf(nodes.values()), List.copyOf(groups.values()), COPIES, PER_NODE)) {
+            List.copyOf(nodes.values()), List.copyOf(groups.values()), REPLICAS, PER_NODE)) {
       int id = groups.size() + 1;
       groups.put(id, new PlacementGroup(id, 1, members));
       changedAt.put(id, clock);
@@ -86,8 +87,8 @@ final class BalanceWorld {
       PlacementGroup group =
           Placement.choose(map, POLICY, random.nextLong(), List.of()).orElseThrow();
       sizes.merge(group.id(), GIB, Long::sum);
-      assertTrue(group.writers().size() >= COPIES);
-      group.writers().forEach(node -> copies.merge(key(node, group.id()), GIB, Long::sum));
+      assertTrue(group.writers().size() >= REPLICAS);
+      group.writers().forEach(node -> replicas.merge(key(node, group.id()), GIB, Long::sum));
       group.in(State.MOVING).forEach(node -> missed.merge(key(node, group.id()), GIB, Long::sum));
     }
   }
@@ -97,7 +98,7 @@ final class BalanceWorld {
   }
 
   private long copy(int node, int pg) {
-    return copies.getOrDefault(key(node, pg), 0L);
+    return replicas.getOrDefault(key(node, pg), 0L);
   }
 
   private long size(int pg) {
@@ -106,7 +107,7 @@ final class BalanceWorld {
 
   private void heartbeats() {
     SortedMap<Integer, Long> used = new TreeMap<>();
-    copies.forEach((key, bytes) -> used.merge((int) (key >>> 32), bytes, Long::sum));
+    replicas.forEach((key, bytes) -> used.merge((int) (key >>> 32), bytes, Long::sum));
     freeing.forEach(row -> used.merge(row.node(), row.bytes(), Long::sum));
     nodes.replaceAll(
         (id, node) -> {
@@ -128,11 +129,11 @@ final class BalanceWorld {
     List<PlacementGroup> changed = RepairPlanner.plan(known, map, sight());
     if (changed.isEmpty()) {
       changed =
-          BalancePlanner.plan(
+          RebalancePlanner.plan(
               known,
               map,
               RULE,
-              new BalancePlanner.Sight(node -> false, this::size, pg -> List.of()));
+              new RebalancePlanner.Sight(node -> false, this::size, pg -> List.of()));
     }
     for (PlacementGroup group : changed) {
       groups.put(group.id(), group);
@@ -141,7 +142,7 @@ final class BalanceWorld {
     groups.values().forEach(this::check);
     return !changed.isEmpty()
         || groups.size() != map.size()
-        || groups.values().stream().anyMatch(group -> group.members().size() != group.copies());
+        || groups.values().stream().anyMatch(group -> group.members().size() != group.replicas());
   }
 
   private RepairPlanner.Sight sight() {
@@ -159,13 +160,13 @@ final class BalanceWorld {
       for (int node : group.in(State.FILLING)) {
         long budget = left.getOrDefault(node, COPIED);
         long step = Math.min(budget, size(group.id()) - copy(node, group.id()));
-        copies.merge(key(node, group.id()), step, Long::sum);
+        replicas.merge(key(node, group.id()), step, Long::sum);
         left.put(node, budget - step);
         moved += step;
       }
       for (int node : group.in(State.SURPLUS)) {
         missed.remove(key(node, group.id()));
-        Long gone = copies.remove(key(node, group.id()));
+        Long gone = replicas.remove(key(node, group.id()));
         if (gone != null) {
           freeing.add(new Freed(node, gone, clock));
         }
@@ -183,9 +184,10 @@ final class BalanceWorld {
             .map(node -> key(node, group.id()))
             .filter(
                 key ->
-                    copies.getOrDefault(key, 0L) + missed.getOrDefault(key, 0L) == size(group.id()))
+                    replicas.getOrDefault(key, 0L) + missed.getOrDefault(key, 0L)
+                        == size(group.id()))
             .count();
-    assertTrue(good >= group.copies(), () -> good + " copies of " + group);
+    assertTrue(good >= group.replicas(), () -> good + " copies of " + group);
   }
 
   /// Lets it run until nothing moves any more.
@@ -203,7 +205,7 @@ final class BalanceWorld {
 
   /// Bytes on all nodes, every copy counted.
   long stored() {
-    return copies.values().stream().mapToLong(Long::longValue).sum();
+    return replicas.values().stream().mapToLong(Long::longValue).sum();
   }
 
   int groups() {

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Placement groups that are bound to sites stay there, whichever nodes are lost, back or emptier.
 class BoundSitesTest {
-  private static final SiteCopies BOUND = SiteCopies.parse("b=1,a=2");
+  private static final SiteReplicas BOUND = SiteReplicas.parse("b=1,a=2");
   private static final List<String> SITES = List.of("a", "b", "c");
   private static final long CAPACITY = 1L << 40;
   private static final int NODES = 12;
@@ -50,8 +50,8 @@ class BoundSitesTest {
     return groups;
   }
 
-  private static SiteCopies sitesOf(List<Integer> nodes) {
-    return new SiteCopies(nodes.stream().map(BoundSitesTest::site).toList());
+  private static SiteReplicas sitesOf(List<Integer> nodes) {
+    return new SiteReplicas(nodes.stream().map(BoundSitesTest::site).toList());
   }
 
   @Test
@@ -67,11 +67,11 @@ class BoundSitesTest {
   @Test
   void dataMovesToEmptierNodesOfItsOwnSiteOnly() {
     List<PlacementGroup> moves =
-        BalancePlanner.plan(
+        RebalancePlanner.plan(
             nodes(Set.of(), id -> id == NODES || site(id).equals("c")),
             formed(Set.of(NODES)),
-            new BalancePlanner.Rule(10, 8, 4),
-            new BalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
+            new RebalancePlanner.Rule(10, 8, 4),
+            new RebalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
     assertFalse(moves.isEmpty());
     moves.forEach(group -> assertEquals(BOUND, sitesOf(group.writers())));
   }
@@ -103,7 +103,7 @@ class BoundSitesTest {
   @ParameterizedTest
   @ValueSource(strings = {"c=3", "a=1,b=2", "a=1,c=1", "a=2,b=1,c=2", "b=1"})
   void p6NoCopyIsGivenUpBeforeAllNewSitesHaveTheirs(String text) {
-    SiteCopies next = SiteCopies.parse(text);
+    SiteReplicas next = SiteReplicas.parse(text);
     Random random = new Random(text.hashCode());
     List<Node> nodes = nodes(Set.of(), id -> true);
     List<PlacementGroup> groups = formed(Set.of());
@@ -123,7 +123,7 @@ class BoundSitesTest {
     groups.forEach(group -> assertEquals(next, sitesOf(group.nodes())));
   }
 
-  private static boolean covers(PlacementGroup group, SiteCopies sites) {
+  private static boolean covers(PlacementGroup group, SiteReplicas sites) {
     return sitesOf(group.full()).covers(sites);
   }
 
@@ -143,6 +143,6 @@ class BoundSitesTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "a", "a=0", "a=1,", "a=1,a=1", "=1", "a=-1", "a=1, b=1"})
   void whatIsNoListOfSitesIsRefused(String text) {
-    assertThrows(IllegalArgumentException.class, () -> SiteCopies.parse(text));
+    assertThrows(IllegalArgumentException.class, () -> SiteReplicas.parse(text));
   }
 }

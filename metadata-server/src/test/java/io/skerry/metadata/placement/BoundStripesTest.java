@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.proto.types.Coding;
+import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Fragments of contents that are bound to sites stay there, and move when these change (ADR 0143).
 class BoundStripesTest {
-  private static final Coding CODING = new Coding(6, 3);
+  private static final ErasureScheme CODING = new ErasureScheme(6, 3);
   private static final List<String> SITES = List.of("a", "b", "c", "d", "e");
   private static final long CAPACITY = 1L << 40;
 
@@ -36,12 +36,12 @@ class BoundStripesTest {
     return SITES.get(node % SITES.size());
   }
 
-  private static SiteCopies sitesOf(List<Integer> nodes) {
-    return new SiteCopies(nodes.stream().map(BoundStripesTest::site).toList());
+  private static SiteReplicas sitesOf(List<Integer> nodes) {
+    return new SiteReplicas(nodes.stream().map(BoundStripesTest::site).toList());
   }
 
-  private static BoundCoding at(String sites) {
-    return new BoundCoding(CODING, SiteCopies.parse(sites));
+  private static SiteErasureCoding at(String sites) {
+    return new SiteErasureCoding(CODING, SiteReplicas.parse(sites));
   }
 
   private static List<Node> nodes(int count, Set<Integer> lost, int emptyFrom) {
@@ -54,7 +54,7 @@ class BoundStripesTest {
     return nodes;
   }
 
-  private void form(BoundCoding bound) {
+  private void form(SiteErasureCoding bound) {
     groups.clear();
     for (List<Integer> members : missing(bound)) {
       int stripe = groups.size() + 1;
@@ -68,21 +68,17 @@ class BoundStripesTest {
     assertFalse(groups.isEmpty());
   }
 
-  private List<List<Integer>> missing(BoundCoding bound) {
-    Stripes.Kind kind = new Stripes.Kind(CODING.fragments(), Optional.of(bound));
+  private List<List<Integer>> missing(SiteErasureCoding bound) {
+    Stripes.Kind kind = new Stripes.Kind(CODING.shards(), Optional.of(bound));
     return PlacementGroupPlanner.plan(
-        nodes(TIGHT, Set.of(), 0),
-        Stripes.asGroups(groups, kind),
-        kind.fragments(),
-        kind.shares(),
-        4);
+        nodes(TIGHT, Set.of(), 0), Stripes.asGroups(groups, kind), kind.shards(), kind.shares(), 4);
   }
 
   private void put(PlacementGroup group) {
     groups.set(group.id() - 1, group);
   }
 
-  private void bind(BoundCoding next) {
+  private void bind(SiteErasureCoding next) {
     Stripes.of(groups)
         .forEach(
             stripe -> Stripes.movedTo(stripe, next, BoundStripesTest::site).forEach(this::put));
@@ -109,7 +105,7 @@ class BoundStripesTest {
     }
   }
 
-  private void assertAt(BoundCoding bound, String when) {
+  private void assertAt(SiteErasureCoding bound, String when) {
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
       List<Integer> holders = stripe.stream().flatMap(it -> it.holders().stream()).toList();
       assertEquals(bound.shares(), sitesOf(holders), () -> when + ": " + stripe);
@@ -128,16 +124,16 @@ class BoundStripesTest {
         "rs-2-1 a=1,b=1,c=1,d=2 a=1,b=1,d=1 false"
       })
   void fragmentsAreDealtOutInTurn(String coding, String sites, String shares, boolean weaker) {
-    BoundCoding bound =
-        new BoundCoding(Coding.parse(coding).orElseThrow(), SiteCopies.parse(sites));
+    SiteErasureCoding bound =
+        new SiteErasureCoding(ErasureScheme.parse(coding).orElseThrow(), SiteReplicas.parse(sites));
 
-    assertEquals(SiteCopies.parse(shares), bound.shares());
-    assertEquals(weaker, bound.weakerThanCopies());
+    assertEquals(SiteReplicas.parse(shares), bound.shares());
+    assertEquals(weaker, bound.weakerThanReplicas());
   }
 
   @Test
   void stripesAreFormedAtTheirSitesOnce() {
-    BoundCoding bound = at("a=1,b=1,d=1");
+    SiteErasureCoding bound = at("a=1,b=1,d=1");
     form(bound);
 
     assertAt(bound, "formed");
@@ -147,7 +143,7 @@ class BoundStripesTest {
 
   @Test
   void aLostFragmentWaitsForANodeOfItsSite() {
-    BoundCoding bound = at("a=1,b=1,c=1");
+    SiteErasureCoding bound = at("a=1,b=1,c=1");
     form(bound);
     Random random = new Random(1);
     Set<Integer> lost = Set.of(1);
@@ -166,11 +162,11 @@ class BoundStripesTest {
   void fragmentsMoveToEmptierNodesOfTheirOwnSiteOnly() {
     form(at("a=1,b=1,c=1"));
     List<PlacementGroup> moves =
-        BalancePlanner.plan(
+        RebalancePlanner.plan(
             nodes(TIGHT + 4, Set.of(), TIGHT + 1),
             groups,
-            new BalancePlanner.Rule(10, 8, 4),
-            new BalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
+            new RebalancePlanner.Rule(10, 8, 4),
+            new RebalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
 
     assertFalse(moves.isEmpty());
     moves.forEach(group -> assertEquals(group.sites(), sitesOf(group.writers())));
@@ -193,7 +189,7 @@ class BoundStripesTest {
     List<Node> nodes = nodes(TIGHT, Set.of(), 0);
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);
-      BoundCoding bound = anySites(random);
+      SiteErasureCoding bound = anySites(random);
       form(bound);
       for (int change = 0; change < 5; change++) {
         bound = anySites(random);
@@ -208,9 +204,9 @@ class BoundStripesTest {
     }
   }
 
-  private static BoundCoding anySites(Random random) {
+  private static SiteErasureCoding anySites(Random random) {
     List<String> some = new ArrayList<>(SITES);
     Collections.shuffle(some, random);
-    return new BoundCoding(CODING, new SiteCopies(some.subList(0, 3 + random.nextInt(2))));
+    return new SiteErasureCoding(CODING, new SiteReplicas(some.subList(0, 3 + random.nextInt(2))));
   }
 }

@@ -50,7 +50,7 @@ class RepairPlannerTest {
     nodes.add(node(id, "a", true, Node.Duty.DRAINING));
   }
 
-  private static PlacementGroup group(int copies, String words) {
+  private static PlacementGroup group(int replicas, String words) {
     List<Member> members = new ArrayList<>();
     for (String word : words.split(" ", -1)) {
       String[] parts = word.split(":", -1);
@@ -58,7 +58,7 @@ class RepairPlannerTest {
           parts.length == 1 ? State.FULL : State.valueOf(parts[1].toUpperCase(Locale.ROOT));
       members.add(new Member(Integer.parseInt(parts[0]), state, 1));
     }
-    return new PlacementGroup(1, 1, copies, members);
+    return new PlacementGroup(1, 1, replicas, members);
   }
 
   private static String words(PlacementGroup group) {
@@ -294,7 +294,7 @@ class RepairPlannerTest {
       groups.add(new PlacementGroup(id, 1, 3, group.members()));
     }
     assertEquals(
-        RepairPlanner.FILLING_PER_NODE_MAX, RepairPlanner.plan(nodes, groups, sight()).size());
+        RepairPlanner.MAX_FILLING_PER_NODE, RepairPlanner.plan(nodes, groups, sight()).size());
   }
 
   @Test
@@ -303,7 +303,7 @@ class RepairPlannerTest {
     draining(3);
     lost(5);
     List<PlacementGroup> groups = new ArrayList<>();
-    for (int id = 1; id <= RepairPlanner.FILLING_PER_NODE_MAX; id++) {
+    for (int id = 1; id <= RepairPlanner.MAX_FILLING_PER_NODE; id++) {
       groups.add(new PlacementGroup(id, 1, 3, group(3, "1 2 3:leaving 4:filling").members()));
     }
     groups.add(new PlacementGroup(20, 1, 3, group(3, "1 2 5").members()));
@@ -329,7 +329,7 @@ class RepairPlannerTest {
     up(1, 2, 4);
     lost(3);
     List<PlacementGroup> groups = new ArrayList<>(List.of(group(3, "1 2 3")));
-    for (int id = 10; id < 10 + 2 * RepairPlanner.FILLING_PER_NODE_MAX; id++) {
+    for (int id = 10; id < 10 + 2 * RepairPlanner.MAX_FILLING_PER_NODE; id++) {
       List<Member> members =
           group(1, id % 2 == 0 ? "3:leaving 4:filling" : "3:leaving 2:filling").members();
       groups.add(new PlacementGroup(id, 1, 1, members).in(id - id % 2));

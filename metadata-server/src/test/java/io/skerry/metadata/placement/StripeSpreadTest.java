@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// P6: fragments spread over sites and racks again. Nodes are numbered from 1 and written as their
 /// site and rack, `a1`; their disks have 1,000 bytes, and every placement group has 10.
 class StripeSpreadTest {
-  private static final BalancePlanner.Rule RULE = new BalancePlanner.Rule(10, 16, 2);
+  private static final RebalancePlanner.Rule RULE = new RebalancePlanner.Rule(10, 16, 2);
 
   private final List<Node> nodes = new ArrayList<>();
   private final List<PlacementGroup> groups = new ArrayList<>();
@@ -48,9 +48,9 @@ class StripeSpreadTest {
   }
 
   private List<PlacementGroup> balance() {
-    BalancePlanner.Sight sight =
-        new BalancePlanner.Sight(node -> false, group -> 10, group -> List.of());
-    return BalancePlanner.plan(nodes, groups, RULE, sight);
+    RebalancePlanner.Sight sight =
+        new RebalancePlanner.Sight(node -> false, group -> 10, group -> List.of());
+    return RebalancePlanner.plan(nodes, groups, RULE, sight);
   }
 
   private List<PlacementGroup> takeBack() {

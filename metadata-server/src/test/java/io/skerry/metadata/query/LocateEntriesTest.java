@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /// The bounds of a located listing, and whom it tells what.
 final class LocateEntriesTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   @BeforeEach
   void files() {
-    scene.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "d", 0755);
     file("d/a", 0644, 2);
     file("d/b", 0600, 4);
     file("d/c", 0644, 1);
@@ -42,24 +42,25 @@ final class LocateEntriesTest {
   @Test
   void p5WhoMayNotReadIsToldNoPlaces() throws Exception {
     assertEquals(List.of(Optional.of(2), Optional.of(0), Optional.of(1)), runs(list(BOB, "d", 9)));
-    scene.directory(ALICE, "unsearchable", 0744);
+    fixture.directory(ALICE, "unsearchable", 0744);
     assertThrows(RejectedException.class, () -> list(BOB, "unsearchable", 9));
   }
 
   private void file(String path, int mode, int extents) {
-    long session = scene.session(ALICE);
-    Inode file = scene.file(ALICE, path, mode);
+    long session = fixture.session(ALICE);
+    Inode file = fixture.file(ALICE, path, mode);
     long offset = 0;
-    for (ChunkId chunk : scene.chunks(ALICE, session, extents)) {
-      scene.done(scene.commit(ALICE, session, file, scene.written(session, chunk, offset, 10, 3)));
+    for (ChunkId chunk : fixture.chunks(ALICE, session, extents)) {
+      fixture.done(
+          fixture.commit(ALICE, session, file, fixture.written(session, chunk, offset, 10, 3)));
       offset += 10;
     }
   }
 
-  private LocateEntries.Located list(Caller caller, String path, int extentsMax)
+  private LocateEntries.Located list(Caller caller, String path, int maxExtents)
       throws RejectedException {
     ListDirectory listing = new ListDirectory(caller, Scene.at(path), Optional.empty(), 100);
-    return new LocateEntries(listing, extentsMax).answer(scene.store());
+    return new LocateEntries(listing, maxExtents).answer(fixture.store());
   }
 
   private static List<Optional<Integer>> runs(LocateEntries.Located located) {

@@ -21,17 +21,17 @@ class SumTreeTest {
   private static final int DIRECTORIES = 7;
   private static final int FILES = 5;
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   /// Seven directories below each other, each with five files of ten bytes around the next.
   @BeforeEach
   void makeTree() {
     String path = "t";
     for (int i = 0; i < DIRECTORIES; i++) {
-      scene.directory(ALICE, path, 0755);
+      fixture.directory(ALICE, path, 0755);
       for (String name : List.of("a", "b", "c", "y", "z")) {
-        scene.file(ALICE, path + "/" + name, 0644);
-        scene.done(new Truncate(scene.tick(), ALICE, at(path + "/" + name), 10));
+        fixture.file(ALICE, path + "/" + name, 0644);
+        fixture.done(new Truncate(fixture.tick(), ALICE, at(path + "/" + name), 10));
       }
       path += "/d";
     }
@@ -39,7 +39,7 @@ class SumTreeTest {
 
   private SumTree.Sum piece(Caller caller, List<Name> counted, int entries)
       throws RejectedException {
-    return new SumTree(caller, at("t"), counted, entries).answer(scene.store());
+    return new SumTree(caller, at("t"), counted, entries).answer(fixture.store());
   }
 
   private void assertWhole(long files, long directories, long bytes) {
@@ -71,7 +71,7 @@ class SumTreeTest {
   void theSumGoesOnBehindWhatHasGoneMeanwhile() throws RejectedException {
     SumTree.Sum first = piece(ALICE, List.of(), 8); // a b c d, in it a b c d
     assertEquals(at("d/d").names(), first.counted());
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("t/d")));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("t/d")));
 
     SumTree.Sum rest = piece(ALICE, first.counted(), 100);
 
@@ -81,20 +81,20 @@ class SumTreeTest {
 
   @Test
   void whatTheCallerMayNotListIsNotCounted() throws RejectedException {
-    scene.directory(ALICE, "t/private", 0700);
-    scene.file(ALICE, "t/private/f", 0644);
+    fixture.directory(ALICE, "t/private", 0700);
+    fixture.file(ALICE, "t/private/f", 0644);
 
     SumTree.Sum sum = piece(BOB, List.of(), 100);
 
     assertEquals(1, sum.closed());
     assertWhole(sum.files(), sum.directories() - 1, sum.bytes());
     SumTree closed = new SumTree(BOB, at("t/private"), List.of(), 100);
-    assertThrows(RejectedException.class, () -> closed.answer(scene.store()));
+    assertThrows(RejectedException.class, () -> closed.answer(fixture.store()));
   }
 
   @Test
   void aFileIsItsOwnSum() throws RejectedException {
-    SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).answer(scene.store());
+    SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).answer(fixture.store());
     assertEquals(new SumTree.Sum(1, 0, 10, 0, List.of()), sum);
   }
 }

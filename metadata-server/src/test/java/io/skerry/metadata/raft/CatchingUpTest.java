@@ -48,8 +48,8 @@ final class CatchingUpTest {
     }
   }
 
-  private List<File> files(int server, String folder) throws IOException {
-    try (Stream<Path> all = Files.walk(cluster.directory(server).resolve(folder))) {
+  private List<File> files(int server, String dir) throws IOException {
+    try (Stream<Path> all = Files.walk(cluster.directory(server).resolve(dir))) {
       return all.map(Path::toFile).filter(File::isFile).toList();
     }
   }

@@ -66,12 +66,12 @@ final class GroupReplicaTest {
   @Test
   void committedCommandsReachEveryReplica() throws Exception {
     int leader = cluster.leader();
-    List<CompletableFuture<Committed>> answers = new ArrayList<>();
+    List<CompletableFuture<Committed>> responses = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      answers.add(cluster.replica(leader).submit(TestCluster.group("g" + i, i)));
+      responses.add(cluster.replica(leader).submit(TestCluster.group("g" + i, i)));
     }
-    for (int i = 0; i < answers.size(); i++) {
-      Committed committed = answers.get(i).get(10, TimeUnit.SECONDS);
+    for (int i = 0; i < responses.size(); i++) {
+      Committed committed = responses.get(i).get(10, TimeUnit.SECONDS);
       assertEquals(Outcome.done((long) i), committed.outcome());
       assertTrue(committed.index() <= cluster.replica(leader).appliedIndex());
     }
@@ -108,7 +108,7 @@ final class GroupReplicaTest {
   /// A follower that has not heard of the leader yet answers RETRY, as it should.
   private static View awaitView(GroupReplica replica) {
     return await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .ignoreException(ExecutionException.class)
         .until(() -> replica.linearizableView().get(10, TimeUnit.SECONDS), view -> true);
   }
@@ -227,7 +227,7 @@ final class GroupReplicaTest {
     CompletableFuture<View> stale = cluster.replica(old).linearizableView();
     assertEquals(ErrorCode.RETRY, refusal(lost).code());
     assertEquals(ErrorCode.RETRY, refusal(stale).code());
-    await().atMost(TestCluster.PATIENCE).until(() -> !cluster.replica(old).leading());
+    await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.replica(old).leading());
     assertEquals(
         ErrorCode.NOT_LEADER,
         refusal(cluster.replica(old).submit(TestCluster.group("g", 4))).code());
@@ -243,7 +243,7 @@ final class GroupReplicaTest {
   void leaderReadsUnderItsLeaseWithoutAskingAnybody() throws Exception {
     long index = cluster.commit(TestCluster.group("g", 1)).index();
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(
             () -> {
@@ -273,7 +273,7 @@ final class GroupReplicaTest {
     cluster.commit(TestCluster.group("g", 2));
     long changedNanos = System.nanoTime();
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .until(() -> System.nanoTime() - changedNanos > 2 * SHORT.toNanos());
     assertTrue(replica.recentView(SHORT).isEmpty(), "it cannot know of the change");
     assertEquals(1, gid(replica.recentView(LONG).orElseThrow()));
@@ -281,7 +281,7 @@ final class GroupReplicaTest {
 
     cluster.isolate(follower, false);
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .until(() -> replica.recentView(LONG).map(GroupReplicaTest::gid).orElse(0) == 2);
   }
 
@@ -301,12 +301,12 @@ final class GroupReplicaTest {
     }
     cluster.commit(TestCluster.group("g", 1));
     await()
-        .atMost(TestCluster.PATIENCE)
+        .atMost(TestCluster.TIMEOUT)
         .until(() -> told.containsAll(List.of("applied 0", "applied 1", "applied 2")));
     int old = cluster.leader();
     cluster.isolate(old, true);
     int successor = cluster.leader(TestCluster.others(old));
-    await().atMost(TestCluster.PATIENCE).until(() -> told.contains("leading " + successor));
+    await().atMost(TestCluster.TIMEOUT).until(() -> told.contains("leading " + successor));
     assertNull(cluster.server(successor).fatal().get());
     assertFalse(cluster.replica(successor).term() <= 0);
   }
@@ -326,7 +326,7 @@ final class GroupReplicaTest {
 
     cluster.start(behind);
 
-    await().atMost(TestCluster.PATIENCE).until(() -> others.stream().anyMatch(this::ended));
+    await().atMost(TestCluster.TIMEOUT).until(() -> others.stream().anyMatch(this::ended));
   }
 
   private static void rot(Path file, String text) throws IOException {
@@ -341,9 +341,9 @@ final class GroupReplicaTest {
         && !cluster.replica(server).leading();
   }
 
-  private static RefusedException refusal(CompletableFuture<?> answer) {
+  private static RefusedException refusal(CompletableFuture<?> response) {
     ExecutionException failure =
-        assertThrows(ExecutionException.class, () -> answer.get(20, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> response.get(20, TimeUnit.SECONDS));
     assertTrue(failure.getCause() instanceof RefusedException, () -> "" + failure.getCause());
     return (RefusedException) failure.getCause();
   }

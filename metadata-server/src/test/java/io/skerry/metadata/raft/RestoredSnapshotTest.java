@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestoredSnapshotTest {
   private static final String CLUSTER = "skerry-test";
   private static final long INCARNATION = 7;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final List<TestServer> servers = new ArrayList<>();
@@ -85,11 +85,11 @@ final class RestoredSnapshotTest {
               addresses.get(i),
               i < 2 ? founders : List.of()));
     }
-    await().atMost(PATIENCE).until(() -> leader().isPresent());
+    await().atMost(TIMEOUT).until(() -> leader().isPresent());
     assertEquals(founders, leader().orElseThrow().members());
     commit("later", 42);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -101,14 +101,14 @@ final class RestoredSnapshotTest {
             });
     for (TestServer server : servers) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> knows(server.replica(), "restored") && knows(server.replica(), "later"));
     }
   }
 
   private void commit(String name, int gid) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->

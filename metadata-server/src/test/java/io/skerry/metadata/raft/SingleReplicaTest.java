@@ -12,16 +12,16 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.cluster.AdoptRoot;
 import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PauseJob;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.SessionLeases;
-import io.skerry.metadata.leader.Housekeeping;
-import io.skerry.metadata.leader.LeaderDuties;
-import io.skerry.metadata.maintenance.antientropy.Convergence;
-import io.skerry.metadata.maintenance.antientropy.Convergences;
+import io.skerry.metadata.leader.BackgroundTasks;
+import io.skerry.metadata.leader.PeriodicTaskRunner;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -99,8 +99,8 @@ final class SingleReplicaTest {
 
   @Test
   void p6AGroupThatIsBeingOpenedIsNeitherLeftOutNorAwaitedForEver() throws Exception {
-    try (Groups groups =
-        new Groups(lead(settings(0, "skerry-test")), () -> 1, Duration.ofMillis(100))) {
+    try (LocalGroups groups =
+        new LocalGroups(lead(settings(0, "skerry-test")), () -> 1, Duration.ofMillis(100))) {
       groups.openUpTo(
           1,
           number -> {
@@ -118,43 +118,43 @@ final class SingleReplicaTest {
   void sweepsAndComparingRestWhileTheyArePaused() throws Exception {
     InstantSource clock = InstantSource.system();
     GroupReplica root = lead(settings(0, "skerry-test"));
-    RootDirectory rows = new RootDirectory(root, clock);
-    try (Groups groups = new Groups(root, () -> 1, TestCluster.PATIENCE);
-        Convergences convergences = new Convergences(groups, rows, clock);
-        Housekeeping housekeeping = new Housekeeping()) {
+    RootGroupCache rows = new RootGroupCache(root, clock);
+    try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT);
+        AntiEntropyGroups convergences = new AntiEntropyGroups(groups, rows, clock);
+        PeriodicTaskRunner housekeeping = new PeriodicTaskRunner()) {
       groups.openUpTo(1, number -> lead(settings(number, "skerry-test")));
       GroupReplica data = groups.data().getFirst();
-      Convergence comparing = convergences.group(1).orElseThrow();
+      AntiEntropy comparing = convergences.group(1).orElseThrow();
       done(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
       assertFalse(comparing.behind());
       pause(root, Duration.ofHours(1));
       done(data, withFillingMember());
-      LeaderDuties duties = new LeaderDuties(groups, rows, housekeeping, clock);
+      BackgroundTasks duties = new BackgroundTasks(groups, rows, housekeeping, clock);
       duties.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
       duties.startConvergence(convergences);
       AtomicInteger turns = new AtomicInteger();
       housekeeping.every(Duration.ofMillis(500), "as often as both", turns::incrementAndGet);
 
-      await().atMost(TestCluster.PATIENCE).until(() -> turns.get() >= 3);
+      await().atMost(TestCluster.TIMEOUT).until(() -> turns.get() >= 3);
       assertFalse(swept(data));
       assertEquals(List.of(), comparing.heartbeat(1, List.of(), List.of()));
       assertTrue(comparing.behind());
 
       pause(root, Duration.ZERO);
       assertTrue(comparing.behind(), "until it has had time to compare");
-      await().atMost(TestCluster.PATIENCE).until(() -> swept(data));
+      await().atMost(TestCluster.TIMEOUT).until(() -> swept(data));
       await()
-          .atMost(TestCluster.PATIENCE)
+          .atMost(TestCluster.TIMEOUT)
           .until(() -> !comparing.heartbeat(1, List.of(), List.of()).isEmpty());
     }
   }
 
   /// Newer than the map of group 0, so that it stays.
-  private static AdoptRoot withFillingMember() {
-    AdoptRoot map = Scene.adoption(1);
+  private static ImportClusterMap withFillingMember() {
+    ImportClusterMap map = Scene.adoption(1);
     List<Member> members = List.of(new Member(1, State.FULL, 1), new Member(2, State.FILLING, 2));
     List<PlacementGroup> filling = List.of(new PlacementGroup(1, 2, 2, members));
-    return new AdoptRoot(5, 1, map.cluster(), 100, map.nodes(), filling, List.of());
+    return new ImportClusterMap(5, 1, map.cluster(), 100, map.nodes(), filling, List.of());
   }
 
   private static void pause(GroupReplica root, Duration time) throws Exception {
@@ -206,8 +206,8 @@ final class SingleReplicaTest {
     Files.move(directory.resolve("old"), state);
 
     Directories.copy(settings.directory(), directory.resolve("copy"));
-    try (SalvagedReplica salvaged =
-            SalvagedReplica.read(settings.directory(), directory.resolve("copy"));
+    try (RecoveredReplica salvaged =
+            RecoveredReplica.read(settings.directory(), directory.resolve("copy"));
         View view = salvaged.rows()) {
       assertEquals(
           List.of(new UserGroup("a", 1), new UserGroup("b", 2)), view.scan(UserGroup.all(), 10));
@@ -227,9 +227,9 @@ final class SingleReplicaTest {
     }
     remove(newer.resolve("log"));
 
-    try (SalvagedReplica behind = SalvagedReplica.read(older, older);
-        SalvagedReplica damaged = SalvagedReplica.read(newer, newer);
-        View view = SalvagedReplica.newest(List.of(behind, damaged)).rows()) {
+    try (RecoveredReplica behind = RecoveredReplica.read(older, older);
+        RecoveredReplica damaged = RecoveredReplica.read(newer, newer);
+        View view = RecoveredReplica.newest(List.of(behind, damaged)).rows()) {
       assertTrue(damaged.damage().isPresent());
       assertTrue(view.get(UserGroup.key("a")).isPresent());
     }
@@ -273,9 +273,9 @@ final class SingleReplicaTest {
       replica.submit(own).get(10, TimeUnit.SECONDS);
       Submission personal =
           new Submission(Caller.SERVICE, Optional.of(new RequestKey(1, 1, 1)), own.command());
-      CompletableFuture<Committed> answer = replica.submit(personal);
+      CompletableFuture<Committed> response = replica.submit(personal);
       ExecutionException failure =
-          assertThrows(ExecutionException.class, () -> answer.get(5, TimeUnit.SECONDS));
+          assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
       assertTrue(
           failure.getCause() instanceof RefusedException refused
               && refused.code() == ErrorCode.NO_SPACE);
@@ -286,10 +286,10 @@ final class SingleReplicaTest {
   void closedReplicaAnswersEverything() throws Exception {
     GroupReplica replica = lead(settings(1, "skerry-test"));
     replica.close();
-    for (CompletableFuture<?> answer :
+    for (CompletableFuture<?> response :
         List.of(replica.submit(TestCluster.group("a", 1)), replica.linearizableView())) {
       ExecutionException failure =
-          assertThrows(ExecutionException.class, () -> answer.get(5, TimeUnit.SECONDS));
+          assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof RefusedException);
     }
     replica.close();
@@ -310,7 +310,7 @@ final class SingleReplicaTest {
 
   private GroupReplica lead(GroupSettings settings) {
     GroupReplica replica = GroupReplica.start(settings, transport);
-    await().atMost(TestCluster.PATIENCE).until(replica::leading);
+    await().atMost(TestCluster.TIMEOUT).until(replica::leading);
     return replica;
   }
 

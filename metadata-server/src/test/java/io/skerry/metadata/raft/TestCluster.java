@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// Three metadata servers in this JVM, each with its own port, certificate and directory, and one
 /// group.
 final class TestCluster {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String CLUSTER = "skerry-test";
 
   private final Path directory;
@@ -94,7 +94,7 @@ final class TestCluster {
   /// The one server that leads, once there is one among these.
   int leader(List<Integer> among) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(20))
         .until(
@@ -126,7 +126,7 @@ final class TestCluster {
   /// Commits through the present leader, as often as it takes.
   Committed commit(Submission submission) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptions()
@@ -146,7 +146,7 @@ final class TestCluster {
   List<Row> converged() {
     long index = replica(leader()).appliedIndex();
     for (int i : running.keySet()) {
-      await().atMost(PATIENCE).until(() -> replica(i).appliedIndex() >= index);
+      await().atMost(TIMEOUT).until(() -> replica(i).appliedIndex() >= index);
     }
     List<List<Row>> all = running.keySet().stream().map(this::rows).distinct().toList();
     if (all.size() != 1) {

@@ -4,8 +4,8 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyServerBuilder;
 import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.RoleGate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,9 +44,11 @@ final class TestServer {
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber))
             .sslContext(tls.serverContext())
-            .maxInboundMessageSize(RaftTransport.MESSAGE_BYTES_MAX)
+            .maxInboundMessageSize(RaftTransport.MAX_MESSAGE_BYTES)
             .permitKeepAliveTime(1, TimeUnit.SECONDS)
-            .addService(ServerInterceptors.intercept(transport.service(), new RoleGate(cluster)))
+            .addService(
+                ServerInterceptors.intercept(
+                    transport.service(), new AuthorizationInterceptor(cluster)))
             .build()
             .start();
     AtomicReference<Throwable> fatal = new AtomicReference<>();

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class VoterChangeTest {
   private static final String CLUSTER = "skerry-test";
   private static final String GROUP = "group-1-7"; // of every TestServer
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
   private final List<String> addresses = new ArrayList<>();
@@ -96,7 +96,7 @@ final class VoterChangeTest {
 
   private int leader(Integer... among) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () ->
@@ -110,7 +110,7 @@ final class VoterChangeTest {
   /// Commits through whoever leads, as often as it takes.
   private void commit(String name, int gid, Integer... among) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->
@@ -123,7 +123,7 @@ final class VoterChangeTest {
   private void change(boolean add, int server, Integer... among) {
     String address = addresses.get(server);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () -> {
@@ -151,13 +151,13 @@ final class VoterChangeTest {
     assertEquals(List.of(), replica(2).members());
     assertFalse(replica(2).leading());
     change(true, 2, 0, 1);
-    await().atMost(PATIENCE).until(() -> has(2, "before"));
+    await().atMost(TIMEOUT).until(() -> has(2, "before"));
     commit("three", 2, 0, 1, 2);
 
     replaceTheLeader();
     commit("replaced", 3, 2, 3);
     for (int server : List.of(2, 3)) {
-      await().atMost(PATIENCE).until(() -> has(server, "before") && has(server, "replaced"));
+      await().atMost(TIMEOUT).until(() -> has(server, "before") && has(server, "replaced"));
       assertEquals(2, replica(server).members().size());
     }
     restartKeepsTheVoters();
@@ -170,7 +170,7 @@ final class VoterChangeTest {
     int first = leader(0, 1, 2, 3);
     for (int founder : List.of(0, 1)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 if (replica(founder).leading()) {
@@ -265,7 +265,7 @@ final class VoterChangeTest {
     founderDoesNotLead("at its start");
 
     cutOffFounder(false);
-    await().atMost(PATIENCE).until(() -> has(0, "acknowledged"));
+    await().atMost(TIMEOUT).until(() -> has(0, "acknowledged"));
     stop(1);
     commit("with its vote", 2, 0, 2);
   }
@@ -279,7 +279,7 @@ final class VoterChangeTest {
   private void founderDoesNotLead(String when) {
     await("it does not lead " + when)
         .during(Duration.ofMillis(3 * TestServer.ELECTION_MILLIS))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !replica(0).leading());
   }
 
@@ -322,8 +322,8 @@ final class VoterChangeTest {
     commit("before", 1, 0, 1);
     start(2, List.of());
     changeMembers(VoterChange.ADD_LEARNER, 2);
-    await().atMost(PATIENCE).until(() -> has(2, "before"));
-    await().atMost(PATIENCE).until(() -> replica(2).learners().contains(addresses.get(2)));
+    await().atMost(TIMEOUT).until(() -> has(2, "before"));
+    await().atMost(TIMEOUT).until(() -> replica(2).learners().contains(addresses.get(2)));
     assertEquals(2, replica(leader(0, 1)).members().size());
     commit("learned", 2, 0, 1);
     try (View view = replica(2).linearizableView().get(10, TimeUnit.SECONDS)) {
@@ -333,13 +333,13 @@ final class VoterChangeTest {
     stop(2);
     commit("without", 3, 0, 1);
     start(2, List.of());
-    await().atMost(PATIENCE).until(() -> has(2, "without"));
+    await().atMost(TIMEOUT).until(() -> has(2, "without"));
 
     changeMembers(VoterChange.REMOVE_LEARNER, 2);
     changeMembers(VoterChange.ADD_VOTER, 2);
     int leader = leader(0, 1);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1)) // it may not ask for votes right after its start
         .until(
             () -> {
@@ -367,9 +367,9 @@ final class VoterChangeTest {
     field.setAccessible(true);
     ReplicatorGroup replicators = (ReplicatorGroup) field.get(leader);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> replicators.addReplicator(NodeTuning.peer(addresses.get(2))));
-    await().atMost(PATIENCE).until(() -> has(2, "before"));
+    await().atMost(TIMEOUT).until(() -> has(2, "before"));
 
     change(true, 2, 0, 1, 2);
     assertEquals(3, replica(leader(0, 1, 2)).members().size());

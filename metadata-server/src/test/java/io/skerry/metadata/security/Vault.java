@@ -19,7 +19,7 @@ import java.util.Map;
 /// A HashiCorp Vault of a test, set up by the commands of docs/keys.md. It keeps everything in
 /// memory. Tests that need it are skipped where no `vault` is on the path.
 public final class Vault implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String ROOT = "root-of-a-test";
   private static final String POLICY =
       """
@@ -51,7 +51,7 @@ public final class Vault implements AutoCloseable {
             .redirectOutput(directory.resolve("vault.log").toFile())
             .start();
     await("vault, see " + directory.resolve("vault.log"))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> exitOf("status") == 0);
     run("secrets", "enable", "transit");
     run("write", "-f", "transit/keys/skerry");

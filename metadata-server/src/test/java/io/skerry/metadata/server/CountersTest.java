@@ -57,7 +57,7 @@ class CountersTest {
     try (HttpClient http = HttpClient.newHttpClient()) {
       String page =
           http.send(
-                  HttpRequest.newBuilder(uri).timeout(LocalServers.PATIENCE).build(),
+                  HttpRequest.newBuilder(uri).timeout(LocalServers.TIMEOUT).build(),
                   HttpResponse.BodyHandlers.ofString())
               .body();
       Matcher found = BATCHES.matcher(page);

@@ -11,7 +11,7 @@ import java.lang.management.ManagementFactory;
 /// Shows that servers in this process keep nothing of requests. These carry ballast, so that
 /// keeping them weighs far more than caches and pools that fill. For tests that run alone.
 final class HeldMemory {
-  private static final long GROWTH_MAX = 24 << 20;
+  private static final long MAX_GROWTH = 24 << 20;
 
   /// No message has a field of this number.
   private static final int BALLAST_FIELD = 9_999;
@@ -38,7 +38,7 @@ final class HeldMemory {
 
   void assertNoGrowth() {
     long grown = held() - before;
-    assertTrue(grown < GROWTH_MAX, grown + " bytes more are held");
+    assertTrue(grown < MAX_GROWTH, grown + " bytes more are held");
   }
 
   private static long held() {

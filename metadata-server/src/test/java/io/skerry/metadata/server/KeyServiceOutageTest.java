@@ -110,7 +110,7 @@ final class KeyServiceOutageTest {
     createNamespace(servers, root, "demo");
     long demo = session(servers, "demo");
     createFile(servers, demo, "before");
-    await().atMost(LocalServers.PATIENCE).until(() -> allKnow(servers));
+    await().atMost(LocalServers.TIMEOUT).until(() -> allKnow(servers));
 
     vault.stop();
 
@@ -119,7 +119,7 @@ final class KeyServiceOutageTest {
         assertThrows(StatusRuntimeException.class, () -> createNamespace(servers, root, "another"));
     assertEquals(ErrorCode.UNAVAILABLE, LocalServers.code(refused));
     await()
-        .atMost(LocalServers.PATIENCE)
+        .atMost(LocalServers.TIMEOUT)
         .until(
             () ->
                 servers

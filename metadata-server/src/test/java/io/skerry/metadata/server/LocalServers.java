@@ -44,7 +44,7 @@ import java.util.function.Function;
 
 /// Three metadata servers in this JVM, made by `init`, on free ports of the loopback address.
 final class LocalServers implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Path directory;
   private final InitSpec spec;
@@ -108,11 +108,11 @@ final class LocalServers implements AutoCloseable {
     return spec.metadata();
   }
 
-  MutualTls identity(Path folder) throws IOException, GeneralSecurityException {
+  MutualTls identity(Path dir) throws IOException, GeneralSecurityException {
     return new MutualTls(
-        Pem.privateKey(Files.readString(folder.resolve("key.pem"))),
-        Pem.certificates(Files.readString(folder.resolve("certificate.pem"))),
-        Pem.certificates(Files.readString(folder.resolve("authority.pem"))).get(0));
+        Pem.privateKey(Files.readString(dir.resolve("key.pem"))),
+        Pem.certificates(Files.readString(dir.resolve("certificate.pem"))),
+        Pem.certificates(Files.readString(dir.resolve("authority.pem"))).get(0));
   }
 
   MutualTls admin() throws IOException, GeneralSecurityException {
@@ -178,7 +178,7 @@ final class LocalServers implements AutoCloseable {
     List<ManagedChannel> candidates = ports.stream().map(port -> channel(port, context)).toList();
     try {
       return await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptionsMatching(LocalServers::passes)
           .until(() -> tryEach(candidates, call), Objects::nonNull);
     } finally {

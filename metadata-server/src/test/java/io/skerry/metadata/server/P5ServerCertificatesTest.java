@@ -65,7 +65,7 @@ final class P5ServerCertificatesTest {
     servers.startAll();
     MutualTls newcomer = issued(Role.METADATA, "m9", 0);
     await("the founders are written down")
-        .atMost(LocalServers.PATIENCE)
+        .atMost(LocalServers.TIMEOUT)
         .until(() -> !beat(newcomer, "a").getKeyCheck().isEmpty());
   }
 

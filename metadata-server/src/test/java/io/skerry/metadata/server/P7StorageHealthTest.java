@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What `health` makes of the heartbeats of two storage nodes that keep one copy of each chunk.
 final class P7StorageHealthTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
   private LocalServers servers;
@@ -54,7 +54,7 @@ final class P7StorageHealthTest {
     MutualTls s1 = join("s1");
     MutualTls s2 = join("s2");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               send(s1, beat("s1").setDamage("/one: rotten"));
@@ -71,7 +71,7 @@ final class P7StorageHealthTest {
 
     send(s1, beat("s1").setStopping(true));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               send(s2, beat("s2"));

@@ -58,8 +58,8 @@ final class RandomMessages {
   }
 
   /// Lets later messages use whatever came with an answer: numbers of files, handles, tokens.
-  void know(Message answer) {
-    for (Object value : answer.getAllFields().values()) {
+  void know(Message response) {
+    for (Object value : response.getAllFields().values()) {
       for (Object each : value instanceof List<?> list ? list : List.of(value)) {
         switch (each) {
           case Message message -> know(message);

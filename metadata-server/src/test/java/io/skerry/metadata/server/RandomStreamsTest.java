@@ -61,10 +61,10 @@ final class RandomStreamsTest {
   private static final int STREAMS = Integer.getInteger("calls", 300);
   private static final long SEED = Long.getLong("seed", new Random().nextLong());
   private static final long SECONDS = 30;
-  private static final int TRIES_MAX = 30;
+  private static final int MAX_TRIES = 30;
 
   /// Ten times what nearly always brings enough.
-  private static final int STREAMS_MAX = 10 * STREAMS;
+  private static final int MAX_STREAMS = 10 * STREAMS;
 
   /// The session may get nothing else for a while: a stream that was refused has left its lease
   /// behind, a request had a huge number, or the session has run out.
@@ -94,8 +94,8 @@ final class RandomStreamsTest {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     @Override
-    public void onNext(R answer) {
-      all.add(answer);
+    public void onNext(R response) {
+      all.add(response);
     }
 
     @Override
@@ -192,7 +192,7 @@ final class RandomStreamsTest {
     }
     memory.assertNoGrowth();
     for (int i = STREAMS; !enough(); i++) {
-      assertTrue(i < STREAMS_MAX, () -> "only " + tally());
+      assertTrue(i < MAX_STREAMS, () -> "only " + tally());
       stream();
     }
     StatRequest look =
@@ -214,7 +214,7 @@ final class RandomStreamsTest {
   /// The leader is asked first once he is known.
   private void stream() {
     long choices = random.nextLong();
-    for (int tries = 0; tries < TRIES_MAX; tries++) {
+    for (int tries = 0; tries < MAX_TRIES; tries++) {
       random.setSeed(choices); // the same run whoever leads
       try {
         stream(channels.getFirst());
@@ -261,8 +261,9 @@ final class RandomStreamsTest {
   }
 
   private void delegations(Channel channel) {
-    Answers<DelegateReply> answers = new Answers<>();
-    StreamObserver<DelegateRequest> stream = SessionServiceGrpc.newStub(channel).delegate(answers);
+    Answers<DelegateReply> responses = new Answers<>();
+    StreamObserver<DelegateRequest> stream =
+        SessionServiceGrpc.newStub(channel).delegate(responses);
     if (random.nextInt(4) > 0) {
       DelegationBegin begin =
           DelegationBegin.newBuilder().setNamespace("demo").setSession(session).build();
@@ -273,15 +274,15 @@ final class RandomStreamsTest {
     }
     stream.onCompleted();
     try {
-      var _ = answers.await();
+      var _ = responses.await();
     } finally {
-      leases += (int) answers.all.stream().filter(DelegateReply::hasBegun).count();
+      leases += (int) responses.all.stream().filter(DelegateReply::hasBegun).count();
     }
   }
 
   private void calls(Channel channel) {
-    Answers<AnswerBatch> answers = new Answers<>();
-    StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).calls(answers);
+    Answers<AnswerBatch> responses = new Answers<>();
+    StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).calls(responses);
     int asked = 0;
     for (int i = random.nextInt(4); i > 0; i--) {
       CallBatch.Builder batch = CallBatch.newBuilder();
@@ -292,18 +293,18 @@ final class RandomStreamsTest {
     }
     stream.onCompleted();
     List<CallAnswer> all = new ArrayList<>();
-    answers.await().forEach(batch -> all.addAll(batch.getAnswersList()));
+    responses.await().forEach(batch -> all.addAll(batch.getAnswersList()));
     assertEquals(asked, all.size());
-    for (CallAnswer answer : all) {
-      ErrorCode code = ErrorCode.ofNumber(answer.getError().getCode());
-      if (answer.getStatus() == 0) {
+    for (CallAnswer response : all) {
+      ErrorCode code = ErrorCode.ofNumber(response.getError().getCode());
+      if (response.getStatus() == 0) {
         done++;
-      } else if (answer.getStatus() == Status.Code.UNIMPLEMENTED.value()) {
+      } else if (response.getStatus() == Status.Code.UNIMPLEMENTED.value()) {
         unknown++;
       } else if (code == ErrorCode.NOT_LEADER) {
         throw ErrorTrailer.exception(code, "ask another one");
       } else {
-        refuse(code, answer);
+        refuse(code, response);
       }
     }
   }

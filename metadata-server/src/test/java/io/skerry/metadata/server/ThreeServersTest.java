@@ -40,8 +40,8 @@ import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.RoleGate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -225,7 +225,8 @@ final class ThreeServersTest {
         MethodDescriptor.<WhoAmIRequest, WhoAmIRequest>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName(
-                MethodDescriptor.generateFullMethodName(RoleGate.RAFT_SERVICE, "AppendStream"))
+                MethodDescriptor.generateFullMethodName(
+                    AuthorizationInterceptor.RAFT_SERVICE, "AppendStream"))
             .setRequestMarshaller(ProtoUtils.marshaller(WhoAmIRequest.getDefaultInstance()))
             .setResponseMarshaller(ProtoUtils.marshaller(WhoAmIRequest.getDefaultInstance()))
             .build();

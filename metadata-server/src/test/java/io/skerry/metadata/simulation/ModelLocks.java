@@ -6,12 +6,12 @@ import static io.skerry.proto.types.ErrorCode.SESSION_LOST;
 import static io.skerry.proto.types.ErrorCode.TOO_MANY_LOCKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Session;
-import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.InodeId;
@@ -31,7 +31,7 @@ final class ModelLocks {
   static final int BYTES = 24;
 
   /// Locks on one file.
-  static final int FILE_MAX = 1_024;
+  static final int MAX_FILE = 1_024;
 
   /// A session that nobody has.
   static final long NOBODY = 1L << 40;
@@ -60,7 +60,7 @@ final class ModelLocks {
     this.paths = paths;
   }
 
-  void take(TakeLock c, Outcome outcome) {
+  void take(AcquireLock c, Outcome outcome) {
     checkSession(c.wish().owner().session());
     ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
     boolean writes = c.wish().exclusive() && c.wish().owner().kind() == Lock.Kind.RANGE;
@@ -73,7 +73,7 @@ final class ModelLocks {
     grant(node.id, c.wish(), outcome);
   }
 
-  private void checkFree(long inode, LockWish wish) {
+  private void checkFree(long inode, LockRequest wish) {
     Lock.Range range = wish.range();
     for (Map.Entry<Held, char[]> entry : bytes.entrySet()) {
       Held held = entry.getKey();
@@ -88,7 +88,7 @@ final class ModelLocks {
     }
   }
 
-  private void grant(long inode, LockWish wish, Outcome outcome) {
+  private void grant(long inode, LockRequest wish, Outcome outcome) {
     Lock.Range range = wish.range();
     fill(inode, wish.owner(), range, wish.exclusive() ? EXCLUSIVE : SHARED);
     long fence = ModelTree.done(outcome).ids().get(1);
@@ -125,7 +125,7 @@ final class ModelLocks {
             .filter(entry -> entry.getKey().inode == inode)
             .mapToInt(entry -> count(entry.getValue()))
             .sum();
-    ModelRules.check(locks - count(own) + count(after) <= FILE_MAX, TOO_MANY_LOCKS);
+    ModelRules.check(locks - count(own) + count(after) <= MAX_FILE, TOO_MANY_LOCKS);
     bytes.put(new Held(inode, owner), after);
   }
 
@@ -181,7 +181,7 @@ final class ModelLocks {
           lock.holding());
     }
     Map<Long, Integer> counted = new TreeMap<>();
-    store.all(LockHolding.class).forEach(row -> counted.put(row.number(), row.locks()));
+    store.all(LockFence.class).forEach(row -> counted.put(row.number(), row.locks()));
     assertEquals(ofHolding, counted);
     for (Session session : store.all(Session.class)) {
       assertEquals(ofSession.getOrDefault(session.id(), 0), session.locks(), session::toString);

@@ -93,9 +93,9 @@ final class ModelSessions {
         ModelRules.check(Math.max(before, end) <= inlineBytes, NOT_INLINE);
         continue;
       }
-      long copies = chunk.receipts().stream().filter(r -> r.node() != FORMER_NODE).count();
-      boolean left = copies < chunk.receipts().size();
-      ModelRules.check(copies >= 2, left ? STALE_EPOCH : NOT_ENOUGH_COPIES);
+      long replicas = chunk.receipts().stream().filter(r -> r.node() != FORMER_NODE).count();
+      boolean left = replicas < chunk.receipts().size();
+      ModelRules.check(replicas >= 2, left ? STALE_EPOCH : NOT_ENOUGH_COPIES);
     }
   }
 

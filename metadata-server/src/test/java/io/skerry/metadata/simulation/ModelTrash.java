@@ -171,7 +171,7 @@ final class ModelTrash {
   }
 
   void empty(EmptyTrash c, Outcome outcome) {
-    ModelRules.check(c.numbers().size() <= EmptyTrash.NUMBERS_MAX, INVALID_ARGUMENT);
+    ModelRules.check(c.numbers().size() <= EmptyTrash.MAX_NUMBERS, INVALID_ARGUMENT);
     List<Long> going =
         c.numbers().stream()
             .distinct()
@@ -194,7 +194,7 @@ final class ModelTrash {
     for (Map.Entry<Long, Thing> oldest : things.entrySet()) {
       long removed = oldest.getValue().removedNanos;
       boolean outlived = removed > c.nowNanos() && oldest.getKey() < c.witness();
-      if (due.size() == c.rowsMax() || (removed >= c.beforeNanos() && !outlived)) {
+      if (due.size() == c.maxRows() || (removed >= c.beforeNanos() && !outlived)) {
         break;
       }
       due.add(oldest.getKey());

@@ -12,6 +12,7 @@ import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.TOO_MANY_LINKS;
 import static io.skerry.proto.types.ErrorCode.VERSION_CONFLICT;
 
+import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CloneRange;
 import io.skerry.metadata.command.fs.CloneTree;
@@ -38,7 +39,6 @@ import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.SetExtendedAttribute;
-import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.rules.chunk.NewChunk;
@@ -58,7 +58,7 @@ import java.util.TreeSet;
 /// What the namespace should do, written as plainly as possible. The simulation compares every
 /// outcome of the real commands, and the whole tree, with it.
 final class ModelTree {
-  static final int LINKS_MAX = 65_000;
+  static final int MAX_LINKS = 65_000;
 
   /// Every node that was ever made.
   final NavigableMap<Long, ModelNode> nodes = new TreeMap<>();
@@ -118,7 +118,7 @@ final class ModelTree {
         case RestoreTrash c -> trash.restore(c, outcome);
         case EmptyTrash c -> trash.empty(c, outcome);
         case SetAttributes c -> attributes.set(c).ifPresent(trash::changed);
-        case TakeLock c -> locks.take(c, outcome);
+        case AcquireLock c -> locks.take(c, outcome);
         case ReleaseLocks c -> locks.release(c);
       }
       return Optional.empty();
@@ -181,7 +181,7 @@ final class ModelTree {
     ModelRules.check(!node.directory(), NOT_PERMITTED);
     // In a deleted tree it may still have its name.
     ModelRules.check(!node.limbo || !real.equals(Optional.of(NOT_FOUND)), NOT_FOUND);
-    ModelRules.check(node.homes.size() + node.pretended < LINKS_MAX, TOO_MANY_LINKS);
+    ModelRules.check(node.homes.size() + node.pretended < MAX_LINKS, TOO_MANY_LINKS);
     ModelRules.check(node.quota == spot.directory().quota, CROSS_NAMESPACE);
     name(spot, node);
   }

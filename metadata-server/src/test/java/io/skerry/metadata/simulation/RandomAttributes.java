@@ -13,7 +13,7 @@ import java.util.Random;
 
 /// Draws changes of access control lists and extended attributes.
 record RandomAttributes(Random random, Living living, RandomTargets at) {
-  private static final int VALUE_BYTES_MAX = 64 << 10;
+  private static final int MAX_VALUE_BYTES = 64 << 10;
 
   private static final List<SetExtendedAttribute.When> WHEN =
       List.of(
@@ -25,10 +25,10 @@ record RandomAttributes(Random random, Living living, RandomTargets at) {
   /// Now and then as large as can be, and then mostly where such a one is already.
   SetExtendedAttribute set(long now, Caller caller) {
     FileTarget target = at.some(chance(3) ? FileType.DIRECTORY : FileType.REGULAR);
-    int bytes = chance(30) ? VALUE_BYTES_MAX + 1 : random.nextInt(100);
+    int bytes = chance(30) ? MAX_VALUE_BYTES + 1 : random.nextInt(100);
     if (chance(30)) {
-      bytes = VALUE_BYTES_MAX;
-      List<ModelNode> heavy = living.those(node -> node.attributes.containsValue(VALUE_BYTES_MAX));
+      bytes = MAX_VALUE_BYTES;
+      List<ModelNode> heavy = living.those(node -> node.attributes.containsValue(MAX_VALUE_BYTES));
       target = heavy.isEmpty() ? target : at.target(at.node(heavy));
     }
     SetExtendedAttribute.When when = WHEN.get(random.nextInt(WHEN.size()));

@@ -25,7 +25,7 @@ import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -63,16 +63,16 @@ final class RandomCommands {
 
   private final Random random;
   private final ModelTree model;
-  private final Scene scene;
+  private final Scene fixture;
   private final RandomLocks locks;
   private final RandomTrash trash;
   private Living living;
   private RandomTargets at;
 
-  RandomCommands(Random random, ModelTree model, Scene scene) {
+  RandomCommands(Random random, ModelTree model, Scene fixture) {
     this.random = random;
     this.model = model;
-    this.scene = scene;
+    this.fixture = fixture;
     this.locks = new RandomLocks(random);
     this.trash = new RandomTrash(random, model.trash);
     living = new Living(model);
@@ -86,7 +86,7 @@ final class RandomCommands {
 
   NamespaceCommand next(Caller caller, long session) {
     at = new RandomTargets(random, living, caller);
-    long now = scene.tick();
+    long now = fixture.tick();
     if (living.all.size() > NODES_MANY && chance(4)) {
       return new DeleteTree(now, caller, at.some(FileType.DIRECTORY));
     }
@@ -103,7 +103,7 @@ final class RandomCommands {
       case 8, 9, 10, 11 -> commit(now, caller, session);
       case 12 ->
           new OpenForWrite(
-              now, caller, at.followed(at.some(FileType.REGULAR)), scene.key(), demand(session));
+              now, caller, at.followed(at.some(FileType.REGULAR)), fixture.key(), demand(session));
       case 13 -> new Truncate(now, caller, at.followed(at.some(FileType.REGULAR)), size(), session);
       case 14, 15 -> rename(now, caller);
       case 16 -> new Unlink(now, caller, chance(6) ? at.any() : at.some(FileType.REGULAR));
@@ -149,11 +149,11 @@ final class RandomCommands {
             .flatMap(own -> Stream.of(own - 1, own))
             .toList();
     return new ReleaseAllocations(
-        scene.nowMillis(), caller, session, Scene.NAMESPACE, chunks, keys);
+        fixture.nowMillis(), caller, session, Scene.NAMESPACE, chunks, keys);
   }
 
   private long size() {
-    return chance(30) ? CommitFile.FILE_BYTES_MAX + 1 : random.nextInt(1_200);
+    return chance(30) ? CommitFile.MAX_FILE_BYTES + 1 : random.nextInt(1_200);
   }
 
   /// New names, holes and other ways to share and give back what is written.
@@ -168,7 +168,7 @@ final class RandomCommands {
               at.freeSpot(),
               pick(List.of(0, 022)),
               chance(2),
-              scene::key);
+              fixture::key);
       case 0 -> {
         int length = chance(4) ? 0 : random.nextInt(300);
         yield new PunchHole(
@@ -177,7 +177,7 @@ final class RandomCommands {
       case 1, 2 -> new MakeLink(now, caller, file, at.freeSpot());
       case 3 -> new Concatenate(now, caller, at.followed(file), List.of(at.unshared()));
       case 4, 5 -> cloneRange(now, caller, session);
-      default -> new CloneFile(now, caller, file, at.freeSpot(), mode(FILE_MODES), scene.key());
+      default -> new CloneFile(now, caller, file, at.freeSpot(), mode(FILE_MODES), fixture.key());
     };
   }
 
@@ -255,8 +255,8 @@ final class RandomCommands {
     return new MakeSymbolicLink(now, caller, at.freeSpot(), text);
   }
 
-  private ChunkDemand demand(long session) {
-    return new ChunkDemand(session, random.nextInt(4), random.nextLong(), List.of(), 0);
+  private AllocationRequest demand(long session) {
+    return new AllocationRequest(session, random.nextInt(4), random.nextLong(), List.of(), 0);
   }
 
   private NamespaceCommand commit(long now, Caller caller, long session) {
@@ -290,19 +290,19 @@ final class RandomCommands {
     for (long number : mine(session)) {
       int length = 1 + random.nextInt(200);
       ChunkId chunk = ChunkId.of(Scene.INCARNATION, 1, number);
-      int copies = chance(40) ? 1 : 2 + random.nextInt(2);
+      int replicas = chance(40) ? 1 : 2 + random.nextInt(2);
       // Mostly where the group keeps it; a file that is there already may be too large all the
       // same.
       boolean inline = offset + length <= model.sessions.inlineBytes ? !chance(3) : chance(60);
       chunks.add(
           inline
               ? Scene.inline(chunk, offset, length)
-              : stored(scene.written(session, chunk, offset, length, copies)));
+              : stored(fixture.written(session, chunk, offset, length, replicas)));
       offset += length + (chance(2) ? 0 : random.nextInt(100));
     }
     if (chance(40)) {
       ChunkId foreign = ChunkId.of(Scene.INCARNATION, 1, 1L << 40);
-      chunks.add(scene.written(session, foreign, offset, 5, 2));
+      chunks.add(fixture.written(session, foreign, offset, 5, 2));
     }
     return chunks.isEmpty() || !chance(3) ? chunks : scattered(chunks, offset + 5);
   }
@@ -343,7 +343,7 @@ final class RandomCommands {
   private CreateFile.Start start(long session) {
     List<Long> keys = List.copyOf(model.sessions.keys(session));
     if (keys.isEmpty() || chance(2)) {
-      return new CreateFile.Empty(scene.key(), demand(session));
+      return new CreateFile.Empty(fixture.key(), demand(session));
     }
     long key = chance(30) ? 1L << 40 : pick(keys);
     return new CreateFile.Content(session, key, newChunks(session), 0);

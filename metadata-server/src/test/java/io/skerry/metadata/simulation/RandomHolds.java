@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Random;
@@ -9,8 +9,8 @@ import java.util.Set;
 /// Holds that come and go between the batches of a simulation.
 ///
 /// @param open numbers of the inodes that are held
-record RandomHolds(Set<Long> open) implements Holds {
-  private static final int OPEN_MAX = 10;
+record RandomHolds(Set<Long> open) implements OpenFileLeases {
+  private static final int MAX_OPEN = 10;
 
   /// Somebody opens a file, or closes one.
   void openAndClose(ModelTree model, Random random) {
@@ -19,7 +19,7 @@ record RandomHolds(Set<Long> open) implements Holds {
     if (!files.isEmpty()) {
       open.add(files.get(random.nextInt(files.size())).id);
     }
-    if (open.size() > OPEN_MAX) {
+    if (open.size() > MAX_OPEN) {
       open.remove(List.copyOf(open).get(random.nextInt(open.size())));
     }
   }

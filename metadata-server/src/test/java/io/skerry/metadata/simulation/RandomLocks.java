@@ -1,11 +1,11 @@
 package io.skerry.metadata.simulation;
 
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
@@ -27,15 +27,15 @@ final class RandomLocks {
     List<ModelNode> files = living.of(FileType.REGULAR);
     Lock.Owner owner = owner(session);
     if (files.isEmpty() || random.nextInt(20) == 0) {
-      LockWish wish = new LockWish(owner, range(owner), random.nextBoolean(), 7);
-      return new TakeLock(caller, at.followed(at.any()), wish);
+      LockRequest wish = new LockRequest(owner, range(owner), random.nextBoolean(), 7);
+      return new AcquireLock(caller, at.followed(at.any()), wish);
     }
     ModelNode file = files.get(random.nextInt(Math.min(FILES, files.size())));
     if (random.nextInt(3) == 0) {
       return new ReleaseLocks(caller, Scene.NAMESPACE, new InodeId(file.id), owner, range(owner));
     }
-    LockWish wish = new LockWish(owner, range(owner), random.nextInt(3) == 0, 7);
-    return new TakeLock(caller, at.target(file), wish);
+    LockRequest wish = new LockRequest(owner, range(owner), random.nextInt(3) == 0, 7);
+    return new AcquireLock(caller, at.target(file), wish);
   }
 
   private Lock.Owner owner(long session) {

@@ -1,10 +1,10 @@
 package io.skerry.metadata.simulation;
 
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.placement.BalancePlanner;
+import io.skerry.metadata.placement.RebalancePlanner;
 import io.skerry.metadata.state.MemoryStore;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 final class RepairBalance {
   private static final long DISK_BYTES = 1L << 40;
   private static final long CHUNK_BYTES = 1L << 34;
-  private static final BalancePlanner.Rule RULE = new BalancePlanner.Rule(5, 4, 2);
+  private static final RebalancePlanner.Rule RULE = new RebalancePlanner.Rule(5, 4, 2);
 
   private RepairBalance() {}
 
@@ -28,11 +28,11 @@ final class RepairBalance {
       IntPredicate out) {
     Map<Integer, Long> bytes = new TreeMap<>();
     data.all(Chunk.class).forEach(row -> bytes.merge(row.pg(), CHUNK_BYTES, Long::sum));
-    BalancePlanner.Sight sight =
-        new BalancePlanner.Sight(
+    RebalancePlanner.Sight sight =
+        new RebalancePlanner.Sight(
             out, group -> bytes.getOrDefault(group, 0L), group -> owing(data, group));
     List<Node> filled = nodes.stream().map(node -> filled(node, disks)).toList();
-    return BalancePlanner.plan(filled, groups, RULE, sight);
+    return RebalancePlanner.plan(filled, groups, RULE, sight);
   }
 
   private static Node filled(Node node, RepairDisks disks) {
@@ -43,7 +43,7 @@ final class RepairBalance {
 
   private static List<Integer> owing(MemoryStore data, PlacementGroup group) {
     return group.full().stream()
-        .filter(node -> !data.scan(Debt.of(node, group.id()), 1).isEmpty())
+        .filter(node -> !data.scan(MissingReplica.of(node, group.id()), 1).isEmpty())
         .toList();
   }
 }

@@ -39,8 +39,7 @@ final class RepairBeats {
         || data.store().get(Chunk.key(chunk)).flatMap(Chunk::coded).stream()
             .anyMatch(
                 coded ->
-                    coded.fragments().stream().filter(this::exists).count()
-                        >= coded.coding().data());
+                    coded.shards().stream().filter(this::exists).count() >= coded.coding().data());
   }
 
   /// A heartbeat: the node deals with its tasks as its mood is.
@@ -134,18 +133,18 @@ final class RepairBeats {
     long holders =
         group.full().stream().map(disks::of).filter(disk -> disk.given(garbage.chunk())).count();
     assertTrue(
-        group.striped() || holders >= group.copies(),
+        group.striped() || holders >= group.replicas(),
         () -> "a copy is deleted though too few others hold it: " + garbage + " of " + group);
   }
 
   private boolean possible(NodeTasks.Rebuild rebuild) {
     long readable =
-        rebuild.fragments().stream()
+        rebuild.shards().stream()
             .filter(
-                fragment ->
-                    fragment.holders().stream()
+                shard ->
+                    shard.holders().stream()
                         .map(disks::of)
-                        .anyMatch(holder -> holder.up && holder.good(fragment.chunk().id())))
+                        .anyMatch(holder -> holder.up && holder.good(shard.chunk().id())))
             .count();
     return readable >= rebuild.coded().coding().data();
   }

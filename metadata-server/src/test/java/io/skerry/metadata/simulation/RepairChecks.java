@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -34,9 +34,9 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
         && root.get(Node.key(node)).orElseThrow().duty() == Node.Duty.SERVING;
   }
 
-  List<Debt> owed() {
-    return data.store().all(Debt.class).stream()
-        .filter(debt -> !disks.of(debt.node()).lost)
+  List<MissingReplica> owed() {
+    return data.store().all(MissingReplica.class).stream()
+        .filter(missingReplica -> !disks.of(missingReplica.node()).lost)
         .toList();
   }
 
@@ -46,11 +46,14 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
     return root.all(PlacementGroup.class).stream()
         .allMatch(
             group ->
-                group.full().stream().filter(this::usable).count() >= group.copies()
+                group.full().stream().filter(this::usable).count() >= group.replicas()
                     && group.full().stream()
                         .filter(node -> usable(node) && !disks.of(node).full)
                         .allMatch(
-                            node -> data.store().scan(Debt.of(node, group.id()), 1).isEmpty()));
+                            node ->
+                                data.store()
+                                    .scan(MissingReplica.of(node, group.id()), 1)
+                                    .isEmpty()));
   }
 
   /// Whether every group has as many full members as it should, and nobody else but who is lost.
@@ -59,7 +62,7 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
         && root.all(PlacementGroup.class).stream()
             .allMatch(
                 group ->
-                    group.full().stream().filter(this::usable).count() == group.copies()
+                    group.full().stream().filter(this::usable).count() == group.replicas()
                         && group.members().stream()
                             .filter(member -> !disks.of(member.node()).lost)
                             .allMatch(member -> member.state() == State.FULL)
@@ -81,10 +84,10 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
   }
 
   /// Every chunk is on as many disks as its group wants, whatever the rows say.
-  void checkCopies() {
+  void checkReplicas() {
     for (ChunkId chunk : files.chunks()) {
       long good = disks.nodes().stream().filter(node -> disks.of(node).good(chunk)).count();
-      assertTrue(good >= files.group(chunk).copies(), () -> good + " copies of " + chunk);
+      assertTrue(good >= files.group(chunk).replicas(), () -> good + " copies of " + chunk);
     }
   }
 }

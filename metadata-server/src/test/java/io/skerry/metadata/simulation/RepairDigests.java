@@ -3,20 +3,20 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.replication.NoteDivergences;
-import io.skerry.metadata.command.replication.ReconcileCopies;
-import io.skerry.metadata.maintenance.antientropy.Answer;
-import io.skerry.metadata.maintenance.antientropy.ChunkBook;
-import io.skerry.metadata.maintenance.antientropy.Finding;
-import io.skerry.metadata.maintenance.antientropy.NodeWatch;
-import io.skerry.metadata.maintenance.antientropy.Picture;
-import io.skerry.metadata.maintenance.antientropy.Question;
+import io.skerry.metadata.command.replication.ReconcileReplicas;
+import io.skerry.metadata.command.replication.RecordInconsistencies;
+import io.skerry.metadata.maintenance.antientropy.ChunkDifference;
+import io.skerry.metadata.maintenance.antientropy.ChunkDigestIndex;
+import io.skerry.metadata.maintenance.antientropy.DigestProbe;
+import io.skerry.metadata.maintenance.antientropy.DigestResult;
+import io.skerry.metadata.maintenance.antientropy.DigestSnapshot;
+import io.skerry.metadata.maintenance.antientropy.NodeVerifier;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Inconsistency;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -38,8 +38,8 @@ import java.util.TreeMap;
 /// that lose chunks and get others behind everybody's back. Whenever a divergence is found there
 /// must be one.
 final class RepairDigests {
-  private static final int ROWS_MAX = 5;
-  private static final int LISTED_MAX = 4;
+  private static final int MAX_ROWS = 5;
+  private static final int MAX_LISTED = 4;
   private static final long SECOND = 1_000_000_000L;
 
   private final Random random;
@@ -47,20 +47,20 @@ final class RepairDigests {
   private final RepairDisks disks;
   private final RepairFiles files;
   private final Map<ChunkId, Integer> placed = new TreeMap<>();
-  private final Map<Integer, NodeWatch> watches = new TreeMap<>();
-  private final Map<Integer, List<Question>> asked = new TreeMap<>();
+  private final Map<Integer, NodeVerifier> watches = new TreeMap<>();
+  private final Map<Integer, List<DigestProbe>> asked = new TreeMap<>();
   private final Map<Integer, Said> said = new TreeMap<>();
   private final Map<Integer, Boolean> differed = new TreeMap<>();
-  private ChunkBook book = new ChunkBook();
+  private ChunkDigestIndex book = new ChunkDigestIndex();
   private MemoryStore before = new MemoryStore();
-  private Optional<Picture> picture = Optional.empty();
+  private Optional<DigestSnapshot> picture = Optional.empty();
   private long number;
   private long nanos;
 
   /// A heartbeat on its way.
   ///
   /// @param differs whether the disk differed from the rows at that moment, or the node may say so
-  private record Said(List<Integer> holds, List<Answer> answers, boolean differs) {}
+  private record Said(List<Integer> holds, List<DigestResult> responses, boolean differs) {}
 
   RepairDigests(Random random, Scene data, RepairDisks disks, RepairFiles files) {
     this.random = random;
@@ -84,7 +84,7 @@ final class RepairDigests {
     switch (random.nextInt(40)) {
       case 0 -> newLeader();
       case 1, 2, 3 -> said.remove(node);
-      case 4, 5, 6, 7, 8, 9, 10, 11 -> advance(ROWS_MAX);
+      case 4, 5, 6, 7, 8, 9, 10, 11 -> advance(MAX_ROWS);
       case 12, 13, 14, 15, 16, 17 -> say(node);
       default -> exchange(node);
     }
@@ -103,7 +103,7 @@ final class RepairDigests {
   }
 
   private void newLeader() {
-    book = new ChunkBook();
+    book = new ChunkDigestIndex();
     before = new MemoryStore();
     picture = Optional.empty();
     watches.clear();
@@ -111,7 +111,7 @@ final class RepairDigests {
   }
 
   /// The leader takes a new picture, and judges what waited for it.
-  private void advance(int rowsMax) {
+  private void advance(int maxRows) {
     MemoryStore now = new MemoryStore();
     now.commit(
         data.store().appliedIndex(),
@@ -119,19 +119,19 @@ final class RepairDigests {
     Collection<RowKey<?>> keys = new ArrayList<>();
     before.rows().stream().map(Row::key).forEach(keys::add);
     now.rows().stream().map(Row::key).forEach(keys::add);
-    assertTrue(book.step(before, now, keys, rowsMax));
+    assertTrue(book.step(before, now, keys, maxRows));
     before = now;
-    picture = Picture.of(now, book, now.appliedIndex(), 1);
+    picture = DigestSnapshot.of(now, book, now.appliedIndex(), 1);
     watches.forEach(this::judge);
-    List<RowKey<Divergence>> over =
-        now.all(Divergence.class).stream()
+    List<RowKey<Inconsistency>> over =
+        now.all(Inconsistency.class).stream()
             .filter(
                 row ->
-                    NodeWatch.over(
+                    NodeVerifier.over(
                         picture.orElseThrow(), row, Optional.ofNullable(watches.get(row.node()))))
-            .<RowKey<Divergence>>map(row -> Divergence.key(row.pg(), row.node()))
+            .<RowKey<Inconsistency>>map(row -> Inconsistency.key(row.pg(), row.node()))
             .toList();
-    data.done(new NoteDivergences(List.of(), over));
+    data.done(new RecordInconsistencies(List.of(), over));
   }
 
   /// The node answers what it was asked, from what is on its disk now.
@@ -141,22 +141,22 @@ final class RepairDigests {
       return;
     }
     List<Integer> holds = disk.chunks.stream().map(this::placeOf).distinct().sorted().toList();
-    List<Answer> answers =
+    List<DigestResult> responses =
         asked.getOrDefault(node, List.of()).stream().map(it -> answer(disk, it)).toList();
     asked.remove(node);
     said.put(
-        node, new Said(holds, answers, disk.everLied || differs(node))); // the one before is lost
+        node, new Said(holds, responses, disk.everLied || differs(node))); // the one before is lost
   }
 
   private int placeOf(ChunkId chunk) {
     return Optional.ofNullable(placed.get(chunk)).orElseThrow();
   }
 
-  private Answer answer(Disk disk, Question question) {
+  private DigestResult answer(Disk disk, DigestProbe question) {
     ChunkDigest digest = ChunkDigest.EMPTY;
-    List<Answer.Held> named = new ArrayList<>();
+    List<DigestResult.Held> named = new ArrayList<>();
     if (disk.mood == RepairDisks.Mood.LYING && random.nextBoolean()) {
-      return new Answer(question.number(), digest, named, Optional.empty());
+      return new DigestResult(question.number(), digest, named, Optional.empty());
     }
     for (ChunkId chunk : disk.chunks) {
       boolean inside =
@@ -164,15 +164,15 @@ final class RepairDigests {
               && chunk.compareTo(question.from()) >= 0
               && chunk.compareTo(question.to()) < 0
               && !question.except().contains(chunk);
-      if (inside && question.list() && named.size() == LISTED_MAX) {
-        return new Answer(question.number(), digest, named, Optional.of(chunk));
+      if (inside && question.list() && named.size() == MAX_LISTED) {
+        return new DigestResult(question.number(), digest, named, Optional.of(chunk));
       }
       if (inside) {
         digest = digest.plus(held(disk, chunk));
-        named.add(new Answer.Held(chunk, disks.length(chunk), disk.checksum(chunk)));
+        named.add(new DigestResult.Held(chunk, disks.length(chunk), disk.checksum(chunk)));
       }
     }
-    return new Answer(
+    return new DigestResult(
         question.number(), digest, question.list() ? named : List.of(), Optional.empty());
   }
 
@@ -186,32 +186,32 @@ final class RepairDigests {
       return;
     }
     Said next = Optional.ofNullable(said.remove(node)).orElseThrow();
-    NodeWatch watch = watches.computeIfAbsent(node, id -> new NodeWatch(id, () -> number++));
+    NodeVerifier watch = watches.computeIfAbsent(node, id -> new NodeVerifier(id, () -> number++));
     differed.put(node, next.differs());
-    watch.heard(next.holds(), next.answers(), data.store().appliedIndex());
+    watch.heard(next.holds(), next.responses(), data.store().appliedIndex());
     judge(node, watch);
     asked.put(node, watch.ask(picture.orElseThrow(), nanos));
   }
 
-  private void judge(int node, NodeWatch watch) {
-    Picture now = picture.orElseThrow();
+  private void judge(int node, NodeVerifier watch) {
+    DigestSnapshot now = picture.orElseThrow();
     book.passTime(Long.MAX_VALUE); // nodes are told to delete without any grace here
-    long known = watch.divergent();
-    List<Finding> findings = watch.judge(now, nanos);
-    if (watch.divergent() > known) {
+    long known = watch.inconsistent();
+    List<ChunkDifference> findings = watch.judge(now, nanos);
+    if (watch.inconsistent() > known) {
       assertTrue(differed.getOrDefault(node, false), () -> "no divergence on node " + node);
     }
     assertTrue(watch.nonsense().isEmpty());
-    for (Finding found : findings) {
+    for (ChunkDifference found : findings) {
       data.done(
-          new ReconcileCopies(
+          new ReconcileReplicas(
               data.nowMillis(), node, found.pg(), found.lacking(), found.unknown()));
       watch.decided(found);
     }
-    List<Divergence> rows = new ArrayList<>();
-    List<RowKey<Divergence>> gone = new ArrayList<>();
+    List<Inconsistency> rows = new ArrayList<>();
+    List<RowKey<Inconsistency>> gone = new ArrayList<>();
     watch.note(now, data.nowMillis(), rows, gone);
-    data.done(new NoteDivergences(rows, gone));
+    data.done(new RecordInconsistencies(rows, gone));
   }
 
   /// Whether a disk really differs from the rows, for what can be said of it.
@@ -220,7 +220,7 @@ final class RepairDigests {
     Disk disk = disks.of(node);
     for (Chunk chunk : placed(rows)) {
       boolean full = group(chunk.pg()).full().contains(node);
-      boolean owed = rows.get(Debt.key(node, chunk.pg(), chunk.id())).isPresent();
+      boolean owed = rows.get(MissingReplica.key(node, chunk.pg(), chunk.id())).isPresent();
       boolean there =
           disk.chunks.contains(chunk.id()) && disk.checksum(chunk.id()) == chunk.checksum();
       if (full && !owed && !there) {
@@ -255,7 +255,7 @@ final class RepairDigests {
 
   /// Who differs, for the message of a failed test.
   String differences() {
-    StringBuilder text = new StringBuilder(data.store().all(Divergence.class).toString());
+    StringBuilder text = new StringBuilder(data.store().all(Inconsistency.class).toString());
     for (int node : disks.nodes()) {
       if (disks.of(node).up && differs(node)) {
         text.append(" node ").append(node);
@@ -269,7 +269,7 @@ final class RepairDigests {
 
   /// Whether no node that answers differs, and nothing is written down of any.
   boolean agreed() {
-    return data.store().all(Divergence.class).isEmpty()
+    return data.store().all(Inconsistency.class).isEmpty()
         && disks.nodes().stream().filter(node -> disks.of(node).up).noneMatch(this::differs);
   }
 

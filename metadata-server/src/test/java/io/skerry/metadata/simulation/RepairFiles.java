@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.erasure.AllocateStripe;
-import io.skerry.metadata.command.erasure.CodeChunk;
+import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Allocation;
@@ -10,12 +10,12 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -26,8 +26,8 @@ import java.util.Random;
 /// A client of the simulated cluster that writes and deletes files of one chunk.
 final class RepairFiles {
   static final int LENGTH = 100;
-  private static final int COPIES_MIN = 2;
-  private static final Coding CODING = new Coding(2, 1);
+  private static final int MIN_REPLICAS = 2;
+  private static final ErasureScheme CODING = new ErasureScheme(2, 1);
   private static final int BLOCK_BYTES = 65_536;
 
   private final Random random;
@@ -56,31 +56,32 @@ final class RepairFiles {
   /// Cuts a chunk into fragments, if every node of a stripe is there.
   void code() {
     List<Chunk> codable =
-        data.store().all(Chunk.class).stream().filter(CodeChunk::codable).toList();
+        data.store().all(Chunk.class).stream().filter(CommitErasureCoding::codable).toList();
     if (codable.isEmpty()) {
       return;
     }
     Chunk chunk = codable.get(random.nextInt(codable.size()));
-    ChunkDemand demand = new ChunkDemand(session, 1, random.nextLong(), List.of(), 0);
+    AllocationRequest demand = new AllocationRequest(session, 1, random.nextLong(), List.of(), 0);
     Outcome places = data.run(new AllocateStripe(Scene.ALICE, Scene.NAMESPACE, CODING, demand));
     if (!(places instanceof Outcome.Done done)) {
       return;
     }
     List<ChunkReceipt> receipts = new ArrayList<>();
     for (int i = 0; i < done.chunks().size(); i++) {
-      ChunkId fragment = done.chunks().get(i);
-      PlacementGroup group = group(fragment);
+      ChunkId shard = done.chunks().get(i);
+      PlacementGroup group = group(shard);
       int node = group.writers().get(0);
-      disks.lengths.put(fragment, CODING.fragmentBytes(1, BLOCK_BYTES, i));
+      disks.lengths.put(shard, CODING.shardBytes(1, BLOCK_BYTES, i));
       if (disks.of(node).takes()) {
-        disks.of(node).chunks.add(fragment);
-        receipts.add(receipt(node, group, fragment));
+        disks.of(node).chunks.add(shard);
+        receipts.add(receipt(node, group, shard));
       }
     }
-    if (receipts.size() == CODING.fragments()) {
+    if (receipts.size() == CODING.shards()) {
       var _ =
           data.run(
-              new CodeChunk(Scene.ALICE, session, chunk.id(), CODING, receipts, data.nowMillis()));
+              new CommitErasureCoding(
+                  Scene.ALICE, session, chunk.id(), CODING, receipts, data.nowMillis()));
     }
   }
 
@@ -98,7 +99,7 @@ final class RepairFiles {
         || row.flatMap(Chunk::coded).stream()
             .anyMatch(
                 coded ->
-                    coded.fragments().stream()
+                    coded.shards().stream()
                             .filter(it -> !disks.feigned(it) && keptWithout(node, it))
                             .count()
                         >= coded.coding().data());
@@ -153,7 +154,7 @@ final class RepairFiles {
         receipts.add(receipt(node, group, chunk));
       }
     }
-    if (receipts.size() >= COPIES_MIN) {
+    if (receipts.size() >= MIN_REPLICAS) {
       Inode file = data.file(Scene.ALICE, path, 0644);
       written.add(new Written(file, new NewChunk(0, chunk, LENGTH, receipts)));
       files.add(path);

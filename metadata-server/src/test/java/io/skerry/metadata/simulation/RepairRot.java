@@ -1,7 +1,7 @@
 package io.skerry.metadata.simulation;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.replication.ReplaceDamaged;
+import io.skerry.metadata.command.replication.ReplaceCorruptReplicas;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.simulation.RepairDisks.Disk;
 import io.skerry.metadata.simulation.RepairDisks.Mood;
@@ -45,15 +45,15 @@ final class RepairRot {
     return data.store().get(Chunk.key(files.whole(struck))).flatMap(Chunk::coded).stream()
         .allMatch(
             coded ->
-                coded.fragments().stream().filter(it -> !it.equals(struck) && sound(it)).count()
+                coded.shards().stream().filter(it -> !it.equals(struck) && sound(it)).count()
                     >= coded.coding().data());
   }
 
-  private boolean sound(ChunkId fragment) {
+  private boolean sound(ChunkId shard) {
     List<Disk> members =
-        files.group(fragment).members().stream().map(member -> disks.of(member.node())).toList();
-    return members.stream().anyMatch(disk -> disk.good(fragment))
-        && members.stream().noneMatch(disk -> disk.rotten.contains(fragment));
+        files.group(shard).members().stream().map(member -> disks.of(member.node())).toList();
+    return members.stream().anyMatch(disk -> disk.good(shard))
+        && members.stream().noneMatch(disk -> disk.rotten.contains(shard));
   }
 
   /// The node has read some of its chunks, and says what it has found.
@@ -63,15 +63,15 @@ final class RepairRot {
         disk.mood == Mood.LYING
             ? disk.chunks.stream().filter(any -> random.nextInt(4) == 0)
             : Stream.empty();
-    List<ReplaceDamaged.Copy> found =
+    List<ReplaceCorruptReplicas.Copy> found =
         Stream.concat(disk.rotten.stream(), slandered)
             .filter(
                 chunk ->
                     data.store().get(Chunk.key(chunk)).filter(row -> !row.placeless()).isPresent())
-            .map(chunk -> new ReplaceDamaged.Copy(files.group(chunk).id(), chunk))
+            .map(chunk -> new ReplaceCorruptReplicas.Copy(files.group(chunk).id(), chunk))
             .toList();
     if (!found.isEmpty()) {
-      data.done(new ReplaceDamaged(node, found));
+      data.done(new ReplaceCorruptReplicas(node, found));
     }
   }
 

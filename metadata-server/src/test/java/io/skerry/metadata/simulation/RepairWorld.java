@@ -7,16 +7,16 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RemoveNode;
-import io.skerry.metadata.command.cluster.SetNodeDuty;
+import io.skerry.metadata.command.cluster.SetNodeAdminState;
 import io.skerry.metadata.command.cluster.SetNodeState;
 import io.skerry.metadata.command.erasure.AddStripes;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
 import io.skerry.metadata.command.replication.ChangePlacementGroups;
 import io.skerry.metadata.command.replication.SweepStep;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.MapVersion;
@@ -47,14 +47,14 @@ final class RepairWorld {
   private static final int SWEEP_CHUNKS = 3;
   private static final int OUT_AFTER = 12;
   private static final int SETTLED_AFTER = 6;
-  private static final int NODES_MAX = 9;
+  private static final int MAX_NODES = 9;
 
   /// A sweep takes up to 70 rounds, and moves go in waves of two sweeps each. Half of all seeds are
   /// through after 70 rounds, a rare one needs more than 600.
-  private static final int ROUNDS_MAX = 3_000;
+  private static final int MAX_ROUNDS = 3_000;
 
   /// Copies that a namespace of the scene has.
-  private static final int COPIES = 3;
+  private static final int REPLICAS = 3;
 
   private final Random random;
   private final MemoryStore root = new MemoryStore();
@@ -73,18 +73,18 @@ final class RepairWorld {
 
   RepairWorld(long seed) {
     random = new Random(seed);
-    AdoptRoot scene = Scene.adoption(1);
+    ImportClusterMap fixture = Scene.adoption(1);
     List<Change> rows = new ArrayList<>();
-    rows.add(new Change.Put(scene.cluster()));
+    rows.add(new Change.Put(fixture.cluster()));
     rows.add(new Change.Put(new MapVersion(1)));
-    rows.add(new Change.Put(new Counter(Counter.Kind.NODE, 0, scene.nodes().size())));
+    rows.add(new Change.Put(new Counter(Counter.Kind.NODE, 0, fixture.nodes().size())));
     rows.add(
         new Change.Put(
-            new Counter(Counter.Kind.PLACEMENT_GROUP, 0, scene.placementGroups().size())));
-    scene.nodes().forEach(node -> rows.add(new Change.Put(node)));
-    scene.placementGroups().forEach(group -> rows.add(new Change.Put(group)));
+            new Counter(Counter.Kind.PLACEMENT_GROUP, 0, fixture.placementGroups().size())));
+    fixture.nodes().forEach(node -> rows.add(new Change.Put(node)));
+    fixture.placementGroups().forEach(group -> rows.add(new Change.Put(group)));
     root.commit(1, rows);
-    scene.nodes().forEach(node -> disks.add(node.id()));
+    fixture.nodes().forEach(node -> disks.add(node.id()));
     files = new RepairFiles(random, data, disks);
     digests = new RepairDigests(random, data, disks, files);
     rot = new RepairRot(random, data, disks, files);
@@ -171,7 +171,7 @@ final class RepairWorld {
         sweep();
         disks.nodes().stream().filter(any -> random.nextInt(3) == 0).forEach(beats::beat);
       }
-      checks.checkCopies();
+      checks.checkReplicas();
     }
   }
 
@@ -188,7 +188,7 @@ final class RepairWorld {
   private void fail(boolean forGood) {
     int node = anyNode();
     Disk disk = disk(node);
-    if (forGood && disks.count(other -> !other.lost) <= COPIES) {
+    if (forGood && disks.count(other -> !other.lost) <= REPLICAS) {
       return;
     }
     if (forGood && !bearable(node)) {
@@ -229,7 +229,7 @@ final class RepairWorld {
   }
 
   private void setDuty(int node, Node.Duty duty) {
-    var _ = atRoot(new SetNodeDuty(node, duty));
+    var _ = atRoot(new SetNodeAdminState(node, duty));
   }
 
   private void remove(boolean lost) {
@@ -238,7 +238,7 @@ final class RepairWorld {
         root.all(PlacementGroup.class).stream()
             .filter(group -> group.member(node).isPresent())
             .toList();
-    long last = facts().lastCopiesOn(node, groups);
+    long last = facts().lastReplicasOn(node, groups);
     boolean wanted = lost ? last == 0 && disk(node).lost : duty(node) != Node.Duty.SERVING;
     if (!wanted) {
       return;
@@ -255,12 +255,12 @@ final class RepairWorld {
     }
   }
 
-  private RepairFacts facts() {
-    return new RepairFacts(List.of(data.store()));
+  private RepairState facts() {
+    return new RepairState(List.of(data.store()));
   }
 
   private void join() {
-    if (disks.size() == NODES_MAX) {
+    if (disks.size() == MAX_NODES) {
       return;
     }
     int number = disks.size() + 1;
@@ -272,10 +272,11 @@ final class RepairWorld {
     List<PlacementGroup> groups = root.all(PlacementGroup.class);
     List<List<Integer>> more =
         PlacementGroupPlanner.plan(
-            nodes, groups.stream().filter(group -> !group.striped()).toList(), COPIES, 2);
+            nodes, groups.stream().filter(group -> !group.striped()).toList(), REPLICAS, 2);
     atRoot(new AddPlacementGroups(more));
-    var stripes = Stripes.asGroups(groups, new Stripes.Kind(COPIES, Optional.empty()));
-    atRoot(new AddStripes(PlacementGroupPlanner.plan(nodes, stripes, COPIES, 1), Optional.empty()));
+    var stripes = Stripes.asGroups(groups, new Stripes.Kind(REPLICAS, Optional.empty()));
+    atRoot(
+        new AddStripes(PlacementGroupPlanner.plan(nodes, stripes, REPLICAS, 1), Optional.empty()));
   }
 
   private void plan() {
@@ -318,7 +319,7 @@ final class RepairWorld {
 
   private void adopt() {
     data.done(
-        new AdoptRoot(
+        new ImportClusterMap(
             data.tick(),
             1,
             root.get(ClusterIdentity.only()).orElseThrow(),
@@ -336,8 +337,8 @@ final class RepairWorld {
   /// though disks are full, and when these have room again all groups become whole.
   void calm() {
     while (disks.nodes().stream().filter(node -> checks.usable(node) && !disk(node).full).count()
-        < COPIES) {
-      assertTrue(disks.size() < 2 * NODES_MAX, "nodes can be added");
+        < REPLICAS) {
+      assertTrue(disks.size() < 2 * MAX_NODES, "nodes can be added");
       addNode();
     }
     disks.nodes().forEach(node -> disks.setMood(node, Mood.HONEST));
@@ -351,7 +352,7 @@ final class RepairWorld {
   }
 
   private void roundsUntil(String what, BooleanSupplier reached) {
-    for (int round = 0; round < ROUNDS_MAX; round++) {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
       clock++;
       disks.nodes().forEach(this::comeBack);
       digests.notePlaces();
@@ -383,7 +384,7 @@ final class RepairWorld {
 
   private void addNode() {
     int before = disks.size();
-    if (before < NODES_MAX) {
+    if (before < MAX_NODES) {
       join();
     } else {
       for (int node : disks.nodes()) {

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.backup.AdoptBackups;
-import io.skerry.metadata.command.backup.ReleaseHeld;
+import io.skerry.metadata.command.backup.ImportBackups;
+import io.skerry.metadata.command.backup.ReleaseRetainedChunks;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.HeldChunk;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
@@ -48,9 +48,9 @@ final class SimulatedBackups {
       case 1 -> complete();
       case 2 -> end();
       case 3, 4, 5 -> {
-        List<HeldChunk> some = store.all(HeldChunk.class);
+        List<RetainedChunk> some = store.all(RetainedChunk.class);
         int from = random.nextInt(some.size() + 1);
-        yield Optional.of(new ReleaseHeld(nowMillis, some.subList(from, some.size())));
+        yield Optional.of(new ReleaseRetainedChunks(nowMillis, some.subList(from, some.size())));
       }
       default -> Optional.empty();
     };
@@ -58,7 +58,7 @@ final class SimulatedBackups {
 
   private Optional<Command> adopt() {
     changes++;
-    return Optional.of(new AdoptBackups(1, changes, backups));
+    return Optional.of(new ImportBackups(1, changes, backups));
   }
 
   private Optional<Command> begin() {
@@ -110,8 +110,8 @@ final class SimulatedBackups {
                         store.get(Chunk.key(chunk)).isPresent(),
                         () -> "backup " + backup + " has lost " + chunk)));
     Set<ChunkId> held =
-        store.all(HeldChunk.class).stream()
-            .map(HeldChunk::chunk)
+        store.all(RetainedChunk.class).stream()
+            .map(RetainedChunk::chunk)
             .collect(Collectors.toCollection(TreeSet::new));
     long bytes = 0;
     List<Chunk> whole =
@@ -130,10 +130,10 @@ final class SimulatedBackups {
     backups.clear();
     known.clear();
     changes++;
-    List<Command> commands = new ArrayList<>(List.of(new AdoptBackups(1, changes, backups)));
-    List<HeldChunk> held = store.all(HeldChunk.class);
-    for (int from = 0; from < held.size(); from += ReleaseHeld.CHUNKS_MAX) {
-      commands.add(new ReleaseHeld(nowMillis, held.subList(from, held.size())));
+    List<Command> commands = new ArrayList<>(List.of(new ImportBackups(1, changes, backups)));
+    List<RetainedChunk> held = store.all(RetainedChunk.class);
+    for (int from = 0; from < held.size(); from += ReleaseRetainedChunks.MAX_CHUNKS) {
+      commands.add(new ReleaseRetainedChunks(nowMillis, held.subList(from, held.size())));
     }
     return commands;
   }

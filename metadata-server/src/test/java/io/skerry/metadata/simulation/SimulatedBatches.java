@@ -3,8 +3,8 @@ package io.skerry.metadata.simulation;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.state.Change;
-import io.skerry.metadata.state.Holds;
 import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /// Executes commands as the commit loop does: the second batch while the first is on its way, and
 /// perhaps applied already. The leader may die before either is committed.
-record SimulatedBatches(Random random, MemoryStore store, Holds holds) {
+record SimulatedBatches(Random random, MemoryStore store, OpenFileLeases holds) {
   /// @param commit takes the changes of a batch that is committed
   /// @return the outcomes of what was committed: of the first submissions, all or none
   List<Outcome> execute(List<Submission> submissions, Consumer<List<Change>> commit) {

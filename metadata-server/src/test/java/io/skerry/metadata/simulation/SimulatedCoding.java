@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.erasure.AllocateStripe;
-import io.skerry.metadata.command.erasure.CodeChunk;
-import io.skerry.metadata.command.erasure.DropCopies;
+import io.skerry.metadata.command.erasure.CommitErasureCoding;
+import io.skerry.metadata.command.erasure.DropReplicas;
 import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -24,21 +24,21 @@ import java.util.function.Function;
 /// model never hears of it.
 final class SimulatedCoding {
   private static final Caller WORKER = new Caller("worker/w2", 0, 0, List.of(), true);
-  private static final Coding CODING = new Coding(2, 1);
+  private static final ErasureScheme CODING = new ErasureScheme(2, 1);
   private static final int STRIPE = 11;
 
   private final Random random;
-  private final Scene scene;
+  private final Scene fixture;
   private final Function<Command, Outcome> service;
   private Optional<Plan> plan = Optional.empty();
   private long session;
 
-  private record Plan(Chunk chunk, List<ChunkId> fragments) {}
+  private record Plan(Chunk chunk, List<ChunkId> shards) {}
 
   /// @param service carries out a command and commits it
-  SimulatedCoding(Random random, Scene scene, Function<Command, Outcome> service) {
+  SimulatedCoding(Random random, Scene fixture, Function<Command, Outcome> service) {
     this.random = random;
-    this.scene = scene;
+    this.fixture = fixture;
     this.service = service;
   }
 
@@ -52,9 +52,9 @@ final class SimulatedCoding {
       plan = Optional.empty();
       return;
     }
-    List<Chunk> all = scene.store().all(Chunk.class);
-    dropCopies(all);
-    List<Chunk> codable = all.stream().filter(CodeChunk::codable).toList();
+    List<Chunk> all = fixture.store().all(Chunk.class);
+    dropReplicas(all);
+    List<Chunk> codable = all.stream().filter(CommitErasureCoding::codable).toList();
     if (!codable.isEmpty()) {
       plan = Optional.of(begin(codable.get(random.nextInt(codable.size()))));
     }
@@ -62,19 +62,23 @@ final class SimulatedCoding {
 
   private Plan begin(Chunk chunk) {
     if (session == 0) {
-      done(scene.stripe(STRIPE, List.of(1, 2, 3)));
-      session = done(new OpenSession(WORKER, scene.nowMillis())).ids().get(0);
+      done(fixture.stripe(STRIPE, List.of(1, 2, 3)));
+      session = done(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
     }
-    ChunkDemand demand = new ChunkDemand(session, 1, random.nextLong(), List.of(), 0);
+    AllocationRequest demand = new AllocationRequest(session, 1, random.nextLong(), List.of(), 0);
     Command command = new AllocateStripe(WORKER, Scene.NAMESPACE, CODING, demand);
     return new Plan(chunk, done(command).chunks());
   }
 
   private void code(Plan plan) {
     boolean there =
-        scene.store().get(Chunk.key(plan.chunk().id())).filter(CodeChunk::codable).isPresent();
+        fixture
+            .store()
+            .get(Chunk.key(plan.chunk().id()))
+            .filter(CommitErasureCoding::codable)
+            .isPresent();
     Outcome outcome =
-        service.apply(scene.coded(WORKER, session, plan.chunk(), CODING, plan.fragments()));
+        service.apply(fixture.coded(WORKER, session, plan.chunk(), CODING, plan.shards()));
     assertEquals(
         there ? Optional.empty() : Optional.of(ErrorCode.STALE),
         ModelTree.refusal(outcome),
@@ -82,11 +86,14 @@ final class SimulatedCoding {
   }
 
   /// Those that were kept for backups.
-  private void dropCopies(List<Chunk> all) {
+  private void dropReplicas(List<Chunk> all) {
     List<ChunkId> due =
-        all.stream().filter(chunk -> DropCopies.due(scene.store(), chunk)).map(Chunk::id).toList();
+        all.stream()
+            .filter(chunk -> DropReplicas.due(fixture.store(), chunk))
+            .map(Chunk::id)
+            .toList();
     if (!due.isEmpty()) {
-      assertEquals(due.size(), done(new DropCopies(scene.nowMillis(), due)).ids().get(0));
+      assertEquals(due.size(), done(new DropReplicas(fixture.nowMillis(), due)).ids().get(0));
     }
   }
 

@@ -12,7 +12,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -33,7 +33,7 @@ final class SimulatedCompaction {
   private static final int EXTENTS_MANY = 8;
 
   private final Random random;
-  private final Scene scene;
+  private final Scene fixture;
   private final Function<Command, Outcome> service;
 
   /// What was written again, byte for byte: the first chunk that had it and the place there.
@@ -46,9 +46,9 @@ final class SimulatedCompaction {
   private record Plan(List<Extent> extents, long key, ChunkId chunk) {}
 
   /// @param service carries out a command and commits it
-  SimulatedCompaction(Random random, Scene scene, Function<Command, Outcome> service) {
+  SimulatedCompaction(Random random, Scene fixture, Function<Command, Outcome> service) {
     this.random = random;
-    this.scene = scene;
+    this.fixture = fixture;
     this.service = service;
   }
 
@@ -68,7 +68,7 @@ final class SimulatedCompaction {
       replace(plan.get());
       plan = Optional.empty();
     } else {
-      plan = begin(scene.store().all(Extent.class));
+      plan = begin(fixture.store().all(Extent.class));
     }
   }
 
@@ -77,7 +77,7 @@ final class SimulatedCompaction {
       return Optional.empty();
     }
     if (session == 0) {
-      session = done(new OpenSession(WORKER, scene.nowMillis())).ids().get(0);
+      session = done(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
     }
     int from = random.nextInt(all.size());
     Extent first = all.get(from);
@@ -92,7 +92,7 @@ final class SimulatedCompaction {
       }
       run.add(next);
     }
-    ChunkDemand demand = new ChunkDemand(session, 1, scene.tick(), List.of(), 0);
+    AllocationRequest demand = new AllocationRequest(session, 1, fixture.tick(), List.of(), 0);
     ChunkId chunk =
         done(new AllocateChunks(WORKER, Scene.NAMESPACE, demand, List.of())).chunks().get(0);
     return file(first).map(file -> new Plan(run, file.fileKey(), chunk));
@@ -107,7 +107,7 @@ final class SimulatedCompaction {
   }
 
   private Optional<Inode> file(Extent extent) {
-    return scene.store().get(Inode.key(extent.namespace(), extent.inode()));
+    return fixture.store().get(Inode.key(extent.namespace(), extent.inode()));
   }
 
   private void replace(Plan plan) {
@@ -142,7 +142,7 @@ final class SimulatedCompaction {
     }
     Extent first = plan.extents().get(0);
     List<Extent> now =
-        scene.store().scan(Extent.of(first.namespace(), first.inode()), 1 << 20).stream()
+        fixture.store().scan(Extent.of(first.namespace(), first.inode()), 1 << 20).stream()
             .filter(extent -> extent.offset() >= first.offset())
             .limit(plan.extents().size())
             .toList();
@@ -153,13 +153,13 @@ final class SimulatedCompaction {
   private ReplaceExtents command(Plan plan, int length, long fileBytes) {
     Extent first = plan.extents().get(0);
     int inlineBytes =
-        scene.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow().policy().inlineBytes();
+        fixture.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow().policy().inlineBytes();
     NewChunk chunk =
         fileBytes <= inlineBytes
             ? Scene.inline(plan.chunk(), first.offset(), length)
-            : scene.written(session, plan.chunk(), first.offset(), length, 3);
+            : fixture.written(session, plan.chunk(), first.offset(), length, 3);
     return new ReplaceExtents(
-        scene.tick(),
+        fixture.tick(),
         WORKER,
         session,
         Scene.NAMESPACE,
@@ -170,7 +170,7 @@ final class SimulatedCompaction {
   }
 
   private long events() {
-    return scene
+    return fixture
         .store()
         .get(Counter.key(Counter.Kind.FEED, Scene.NAMESPACE))
         .map(Counter::last)

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
@@ -46,12 +46,12 @@ final class SimulatedKeys {
     } else if (random.nextInt(30) == 0) {
       service.accept(rotate(store));
     }
-    int keysMax = random.nextInt(4) == 0 ? WHOLE : 1 + random.nextInt(30);
+    int maxKeys = random.nextInt(4) == 0 ? WHOLE : 1 + random.nextInt(30);
     if (random.nextInt(4) == 0) {
       RewrapFileKeys.next(
               store,
               present(store),
-              keysMax,
+              maxKeys,
               key -> lost(key) ? Optional.empty() : Optional.of(KEY))
           .ifPresent(service);
     }
@@ -67,8 +67,8 @@ final class SimulatedKeys {
   }
 
   private static Command adoption(Namespace anew) {
-    AdoptRoot now = Scene.adoption(1);
-    return new AdoptRoot(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew));
+    ImportClusterMap now = Scene.adoption(1);
+    return new ImportClusterMap(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew));
   }
 
   private static Namespace present(MemoryStore store) {

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
-import io.skerry.metadata.command.fs.TakeLock;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
@@ -18,7 +18,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Namespace.Quota;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
@@ -63,7 +63,7 @@ final class SimulatedLimits {
   }
 
   private final Random random;
-  private final Scene scene;
+  private final Scene fixture;
   private final ModelTree model;
   private final Leader leader;
   private final Tally tally;
@@ -71,9 +71,9 @@ final class SimulatedLimits {
   /// The session that has as many locks on a file as there can be; 0 for none.
   private long crowd;
 
-  SimulatedLimits(Random random, Scene scene, ModelTree model, Leader leader, Tally tally) {
+  SimulatedLimits(Random random, Scene fixture, ModelTree model, Leader leader, Tally tally) {
     this.random = random;
-    this.scene = scene;
+    this.fixture = fixture;
     this.model = model;
     this.leader = leader;
     this.tally = tally;
@@ -129,7 +129,10 @@ final class SimulatedLimits {
       if (change instanceof Change.Put(Counter after)) {
         growth(after).ifPresent(growths::add);
       } else if (change instanceof Change.Put(DirectoryQuota after)) {
-        scene.store().get(after.key()).ifPresent(before -> growths.addAll(growths(before, after)));
+        fixture
+            .store()
+            .get(after.key())
+            .ifPresent(before -> growths.addAll(growths(before, after)));
       }
     }
     return growths;
@@ -137,7 +140,7 @@ final class SimulatedLimits {
 
   private Optional<Growth> growth(Counter after) {
     boolean bytes = after.kind() == Counter.Kind.BYTES_LIVE;
-    long before = scene.store().get(after.key()).map(Counter::last).orElse(0L);
+    long before = fixture.store().get(after.key()).map(Counter::last).orElse(0L);
     if ((!bytes && after.kind() != Counter.Kind.INODES_LIVE) || after.last() <= before) {
       return Optional.empty();
     }
@@ -166,10 +169,10 @@ final class SimulatedLimits {
   /// A file gets the last name that it may have, and not one more. The others are only counted for
   /// that time: as rows they would make every look at the tree slow.
   private void lastNames(ModelNode file) {
-    pretendNames(file, ModelTree.LINKS_MAX - 1 - file.homes.size());
+    pretendNames(file, ModelTree.MAX_LINKS - 1 - file.homes.size());
     InodeId home = new InodeId(file.homes.get(0).id);
     for (int i = 0; i < 2; i++) {
-      long now = scene.tick();
+      long now = fixture.tick();
       FileTarget spot = new FileTarget(Scene.NAMESPACE, home, List.of(new Name("l" + now)));
       compared(new MakeLink(now, Scene.ADMIN, number(file), spot));
     }
@@ -177,19 +180,20 @@ final class SimulatedLimits {
   }
 
   private void pretendNames(ModelNode file, int count) {
-    Inode row = scene.store().get(Inode.key(Scene.NAMESPACE, new InodeId(file.id))).orElseThrow();
+    Inode row = fixture.store().get(Inode.key(Scene.NAMESPACE, new InodeId(file.id))).orElseThrow();
     leader.put(row.withLinks(row.links() - file.pretended + count));
     file.pretended = count;
   }
 
   /// One owner after the other shares every second byte, unless somebody has it for himself.
   private void crowd(ModelNode file) {
-    crowd = done(new OpenSession(Scene.ADMIN, scene.nowMillis())).ids().get(0);
-    for (int i = 0; i < 4 * ModelLocks.FILE_MAX; i += 2) {
+    crowd = done(new OpenSession(Scene.ADMIN, fixture.nowMillis())).ids().get(0);
+    for (int i = 0; i < 4 * ModelLocks.MAX_FILE; i += 2) {
       Lock.Owner owner = new Lock.Owner(crowd, Lock.Kind.RANGE, i / ModelLocks.BYTES);
       int at = i % ModelLocks.BYTES;
-      LockWish wish = new LockWish(owner, ModelLocks.range(at, at), /* exclusive= */ false, 7);
-      Optional<ErrorCode> code = compared(new TakeLock(Scene.ADMIN, number(file), wish));
+      LockRequest wish =
+          new LockRequest(owner, ModelLocks.range(at, at), /* exclusive= */ false, 7);
+      Optional<ErrorCode> code = compared(new AcquireLock(Scene.ADMIN, number(file), wish));
       if (code.equals(Optional.of(ErrorCode.TOO_MANY_LOCKS))) {
         return;
       }
@@ -197,7 +201,7 @@ final class SimulatedLimits {
   }
 
   private void disperse() {
-    while (done(new EndSession(Caller.SERVICE, crowd, scene.nowMillis())).ids().get(0) == 1) {
+    while (done(new EndSession(Caller.SERVICE, crowd, fixture.nowMillis())).ids().get(0) == 1) {
       // Its locks end first.
     }
     model.locks.end(crowd);

@@ -18,14 +18,14 @@ import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.Trashed;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
@@ -57,7 +57,7 @@ final class Simulation {
 
   private final Random random;
   private final ModelTree model = new ModelTree();
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private final RandomCommands commands;
   private final List<Follower> followers = List.of(new Follower(), new Follower());
   private final Map<String, Client> clients = new HashMap<>();
@@ -77,7 +77,7 @@ final class Simulation {
   private static final class Client {
     final long session;
     final List<Submission> open = new ArrayList<>();
-    final List<Answer> answers = new ArrayList<>();
+    final List<Answer> responses = new ArrayList<>();
     long number;
 
     Client(long session) {
@@ -103,25 +103,25 @@ final class Simulation {
     random = new Random(seed);
     backups = new SimulatedBackups(new Random(seed));
     keys = new SimulatedKeys(new Random(seed), model.sessions);
-    compaction = new SimulatedCompaction(new Random(seed), scene, this::service);
-    coding = new SimulatedCoding(new Random(seed), scene, this::service);
-    batches = new SimulatedBatches(new Random(seed), scene.store(), holds);
-    limits = new SimulatedLimits(new Random(seed), scene, model, new Leading(), tally);
+    compaction = new SimulatedCompaction(new Random(seed), fixture, this::service);
+    coding = new SimulatedCoding(new Random(seed), fixture, this::service);
+    batches = new SimulatedBatches(new Random(seed), fixture.store(), holds);
+    limits = new SimulatedLimits(new Random(seed), fixture, model, new Leading(), tally);
     model.sessions.inlineBytes = random.nextInt(4) == 0 ? 0 : random.nextInt(1_500);
-    scene.keepInline(model.sessions.inlineBytes);
+    fixture.keepInline(model.sessions.inlineBytes);
     keepTrash(random.nextInt(3) != 0);
-    commands = new RandomCommands(random, model, scene);
+    commands = new RandomCommands(random, model, fixture);
     // The scene has committed by itself; followers start from its rows.
     List<Change> start = new ArrayList<>();
-    scene.store().rows().forEach(row -> start.add(new Change.Put(row)));
+    fixture.store().rows().forEach(row -> start.add(new Change.Put(row)));
     followers.forEach(follower -> follower.store.commit(0, start));
-    mirror = new FeedMirror(random, scene.store());
+    mirror = new FeedMirror(random, fixture.store());
   }
 
   /// What is removed can be brought back from now on, or not.
   private void keepTrash(boolean kept) {
     model.trash.kept = kept;
-    scene.done(NamespaceUpdates.trash(Scene.ADMIN, "demo", kept ? 60 : 0));
+    fixture.done(NamespaceUpdates.trash(Scene.ADMIN, "demo", kept ? 60 : 0));
   }
 
   Tally tally() {
@@ -131,13 +131,13 @@ final class Simulation {
   void step() {
     steps++;
     List<Submission> submissions = submissions();
-    keys.keepHouse(scene.store(), this::service);
+    keys.keepHouse(fixture.store(), this::service);
     List<Outcome> outcomes = batches.execute(submissions, this::commit);
     if (outcomes.isEmpty()) {
       return; // the leader has died before it committed anything; everybody asks again
     }
     if (thorough()) {
-      keys.check(scene.store());
+      keys.check(fixture.store());
     }
     for (int i = 0; i < outcomes.size(); i++) {
       compare(submissions.get(i), outcomes.get(i));
@@ -147,10 +147,10 @@ final class Simulation {
     keepHouse();
     follow();
     if (steps % (steps <= 400 ? CHECK_EVERY : CHECK_LONG_RUNS_EVERY) == 0) {
-      StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
-      backups.check(scene.store());
-      new TreeCheck(scene.store(), model, compaction).compare();
-      mirror.compare(scene.store());
+      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+      backups.check(fixture.store());
+      new TreeCheck(fixture.store(), model, compaction).compare();
+      mirror.compare(fixture.store());
     }
   }
 
@@ -161,12 +161,12 @@ final class Simulation {
 
   /// Somebody follows the feed; at times it is cut, or he begins anew.
   private void follow() {
-    mirror.step(scene.store());
+    mirror.step(fixture.store());
     if (random.nextInt(40) == 0) {
       service(new TrimFeed(Scene.NAMESPACE, mirror.place() - random.nextInt(10)));
     }
     if (random.nextInt(100) == 0) {
-      mirror = new FeedMirror(random, scene.store());
+      mirror = new FeedMirror(random, fixture.store());
     }
   }
 
@@ -174,23 +174,24 @@ final class Simulation {
     model.open.clear();
     // Every step is followed by a look at all rows, and a long run leaves more to do.
     int rows = Math.max(50, steps / 20);
-    while (expire(new ExpireTrash(scene.tick(), Scene.NAMESPACE, Long.MAX_VALUE, 2 * rows)) == 1) {
-      StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
+    while (expire(new ExpireTrash(fixture.tick(), Scene.NAMESPACE, Long.MAX_VALUE, 2 * rows))
+        == 1) {
+      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
     }
-    assertEquals(List.of(), scene.store().all(Trashed.class));
-    while (id(service(new PurgeStep(scene.tick(), rows, PurgeStep.Start.BEGINNING))) == 1) {
-      StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
+    assertEquals(List.of(), fixture.store().all(TrashedInode.class));
+    while (id(service(new PurgeStep(fixture.tick(), rows, PurgeStep.Start.BEGINNING))) == 1) {
+      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
     }
-    backups.finish(scene.store(), scene.nowMillis()).forEach(this::service);
-    StateCheck.check(scene.store(), Scene.NAMESPACE, deleted);
-    backups.check(scene.store());
-    assertEquals(List.of(), scene.store().all(HeldChunk.class));
-    assertEquals(List.of(), scene.store().all(Detached.class));
-    new TreeCheck(scene.store(), model, compaction).compare();
-    mirror.compare(scene.store());
+    backups.finish(fixture.store(), fixture.nowMillis()).forEach(this::service);
+    StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+    backups.check(fixture.store());
+    assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
+    assertEquals(List.of(), fixture.store().all(DetachedInode.class));
+    new TreeCheck(fixture.store(), model, compaction).compare();
+    mirror.compare(fixture.store());
     for (Follower follower : followers) {
       follower.catchUp();
-      assertEquals(scene.store().rows(), follower.store.rows());
+      assertEquals(fixture.store().rows(), follower.store.rows());
     }
   }
 
@@ -209,7 +210,7 @@ final class Simulation {
         deleted.add(new ChunkId(id.getLong(), id.getLong()));
       }
     }
-    scene.store().commit(scene.store().appliedIndex() + 1, changes);
+    fixture.store().commit(fixture.store().appliedIndex() + 1, changes);
     followers.stream().filter(f -> random.nextInt(3) == 0).forEach(Follower::catchUp);
   }
 
@@ -241,8 +242,8 @@ final class Simulation {
     for (Submission open : client.open) {
       below = Math.min(below, open.request().orElseThrow().number());
     }
-    for (Answer answer : client.answers) {
-      below = Math.min(below, answer.submission.request().orElseThrow().number());
+    for (Answer response : client.responses) {
+      below = Math.min(below, response.submission.request().orElseThrow().number());
     }
     return below;
   }
@@ -252,10 +253,10 @@ final class Simulation {
   }
 
   private Client open(Caller caller) {
-    Batch batch = new Batch(scene.store(), holds);
+    Batch batch = new Batch(fixture.store(), holds);
     Outcome outcome =
         batch.execute(
-            new Submission(caller, Optional.empty(), new OpenSession(caller, scene.nowMillis())));
+            new Submission(caller, Optional.empty(), new OpenSession(caller, fixture.nowMillis())));
     commit(batch);
     return new Client(id(outcome));
   }
@@ -267,7 +268,7 @@ final class Simulation {
     if (ModelTree.refusal(actual).equals(Optional.of(ErrorCode.RETRY)) && keys.rotated()) {
       return; // it brought a key that was wrapped too early; the service wraps another one
     }
-    client.answers.add(new Answer(submission, actual));
+    client.responses.add(new Answer(submission, actual));
     RequestKey key = submission.request().orElseThrow();
     boolean fenced = key.holding() != 0 && !model.locks.holds(key.session(), key.holding());
     Optional<ErrorCode> expected =
@@ -280,14 +281,14 @@ final class Simulation {
   /// A caller that missed the answer asks again: same outcome, nothing changes (P8).
   private void repeatSomething() {
     for (Client client : clients.values()) {
-      if (!client.answers.isEmpty() && random.nextInt(2) == 0) {
-        Answer answer = client.answers.get(random.nextInt(client.answers.size()));
-        Batch batch = new Batch(scene.store(), holds);
-        assertEquals(answer.outcome, batch.execute(answer.submission));
+      if (!client.responses.isEmpty() && random.nextInt(2) == 0) {
+        Answer response = client.responses.get(random.nextInt(client.responses.size()));
+        Batch batch = new Batch(fixture.store(), holds);
+        assertEquals(response.outcome, batch.execute(response.submission));
         assertEquals(List.of(), batch.changes());
       }
-      while (client.answers.size() > 5) {
-        client.answers.remove(random.nextInt(client.answers.size()));
+      while (client.responses.size() > 5) {
+        client.responses.remove(random.nextInt(client.responses.size()));
       }
     }
   }
@@ -299,10 +300,10 @@ final class Simulation {
     }
     Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
     long session = client(caller).session;
-    ChunkDemand demand = new ChunkDemand(session, 2, scene.tick(), List.of(), 0);
+    AllocationRequest demand = new AllocationRequest(session, 2, fixture.tick(), List.of(), 0);
     Command command =
-        new AllocateChunks(caller, Scene.NAMESPACE, demand, Collections.nCopies(2, scene.key()));
-    Batch batch = new Batch(scene.store(), holds);
+        new AllocateChunks(caller, Scene.NAMESPACE, demand, Collections.nCopies(2, fixture.key()));
+    Batch batch = new Batch(fixture.store(), holds);
     Outcome outcome = batch.execute(new Submission(caller, Optional.empty(), command));
     commit(batch);
     model.sessions.prepare(session, (Outcome.Done) outcome);
@@ -317,20 +318,21 @@ final class Simulation {
   private void keepHouse() {
     holds.openAndClose(model, random);
     if (random.nextInt(10) == 0) {
-      expire(new RandomTrash(random, model.trash).expiry(scene.tick()));
+      expire(new RandomTrash(random, model.trash).expiry(fixture.tick()));
     }
     ModelQuotas.change(random, model.sessions, this::service);
     limits.step();
     compaction.step();
     coding.step();
-    backups.read(scene.store());
-    backups.next(scene.store(), scene.nowMillis()).ifPresent(this::service);
+    backups.read(fixture.store());
+    backups.next(fixture.store(), fixture.nowMillis()).ifPresent(this::service);
     if (random.nextInt(4) == 0) {
       service(
-          new PurgeStep(scene.tick(), 16 + random.nextInt(30), randomPurgeStart(scene.store())));
+          new PurgeStep(
+              fixture.tick(), 16 + random.nextInt(30), randomPurgeStart(fixture.store())));
     }
     if (random.nextInt(5) == 0) {
-      for (Garbage garbage : scene.store().all(Garbage.class)) {
+      for (Garbage garbage : fixture.store().all(Garbage.class)) {
         int node = garbage.nodes().get(0);
         service(new ConfirmTasks(node, List.of(garbage.chunk()), List.of()));
         if (garbage.nodes().size() == 1) {
@@ -341,7 +343,8 @@ final class Simulation {
     if (random.nextInt(60) == 0) {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
       Client client = client(caller);
-      while (id(service(new EndSession(Caller.SERVICE, client.session, scene.nowMillis()))) == 1) {
+      while (id(service(new EndSession(Caller.SERVICE, client.session, fixture.nowMillis())))
+          == 1) {
         // Its locks end first.
       }
       model.sessions.end(client.session);
@@ -351,7 +354,7 @@ final class Simulation {
   }
 
   private Outcome service(Command command) {
-    Batch batch = new Batch(scene.store(), holds);
+    Batch batch = new Batch(fixture.store(), holds);
     Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
     commit(batch);
     return outcome;
@@ -368,7 +371,7 @@ final class Simulation {
 
     @Override
     public List<Change> foresee(Command command) {
-      Batch batch = new Batch(scene.store(), holds);
+      Batch batch = new Batch(fixture.store(), holds);
       batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
       return batch.changes();
     }
@@ -389,11 +392,11 @@ final class Simulation {
   }
 
   private PurgeStep.Start randomPurgeStart(MemoryStore store) {
-    List<Detached> detached = store.all(Detached.class);
+    List<DetachedInode> detached = store.all(DetachedInode.class);
     if (detached.isEmpty() || random.nextBoolean()) {
       return PurgeStep.Start.BEGINNING;
     }
-    Detached row = detached.get(random.nextInt(detached.size()));
+    DetachedInode row = detached.get(random.nextInt(detached.size()));
     List<Dentry> entries = store.scan(Dentry.of(row.namespace(), row.inode()), 100);
     return new PurgeStep.Start(
         row.sequence(),

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.fsck.Examination;
+import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
@@ -20,12 +19,13 @@ import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
-import io.skerry.proto.types.SealedLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,7 +61,7 @@ final class StateCheck {
 
   /// What `skerry fsck` looks at is sound, too.
   private void examination() {
-    Examination examination = new Examination(store);
+    FsckScan examination = new FsckScan(store);
     while (!examination.ended()) {
       assertEquals(List.of(), examination.step(1_000));
     }
@@ -83,9 +83,9 @@ final class StateCheck {
       }
     }
     Set<InodeId> detached = new TreeSet<>();
-    store.all(Detached.class).forEach(row -> detached.add(row.inode()));
+    store.all(DetachedInode.class).forEach(row -> detached.add(row.inode()));
     store
-        .all(Trashed.class)
+        .all(TrashedInode.class)
         .forEach(
             row -> assertTrue(detached.add(row.inode()), () -> "not only in the trash " + row));
     for (Inode inode : inodes.values()) {
@@ -190,7 +190,7 @@ final class StateCheck {
     }
     long given = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
     assertEquals(given, all.size(), "chunks forgotten");
-    for (Debt row : store.all(Debt.class)) {
+    for (MissingReplica row : store.all(MissingReplica.class)) {
       assertTrue(store.get(Chunk.key(row.chunk())).isPresent(), () -> "debt of nothing: " + row);
     }
   }
@@ -203,8 +203,8 @@ final class StateCheck {
     assertEquals(List.copyOf(chunks.keySet()), kept.stream().map(InlineBytes::chunk).toList());
     for (InlineBytes row : kept) {
       Chunk chunk = store.get(Chunk.key(row.chunk())).orElseThrow();
-      assertEquals(chunk.length() + SealedLayout.TAG_BYTES, row.sealed().length, row::toString);
-      assertEquals(chunk.checksum(), SealedLayout.checksum(row.sealed()), row::toString);
+      assertEquals(chunk.length() + BlockLayout.TAG_BYTES, row.encrypted().length, row::toString);
+      assertEquals(chunk.checksum(), BlockLayout.checksum(row.encrypted()), row::toString);
     }
     long counted =
         store.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::last).orElse(0L);

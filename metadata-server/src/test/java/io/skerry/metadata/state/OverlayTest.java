@@ -109,10 +109,10 @@ class OverlayTest {
 
   @Test
   void theWayThroughTheNewestDirectoryChangesUnlessItIsMadeHere() {
-    Scene scene = new Scene();
-    scene.directory(Scene.ALICE, "d", 0755);
-    Inode newest = scene.stat("d");
-    Overlay batch = new Overlay(scene.store());
+    Scene fixture = new Scene();
+    fixture.directory(Scene.ALICE, "d", 0755);
+    Inode newest = fixture.stat("d");
+    Overlay batch = new Overlay(fixture.store());
     batch.put(directory(newest.id().value(), 0700));
     long born = batch.next(Counter.Kind.INODE, Scene.NAMESPACE);
     batch.put(directory(born, 0755));

@@ -10,8 +10,8 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.UserGroup;
@@ -57,30 +57,42 @@ final class MetadataStoreTest {
       store.commit(
           1,
           List.of(
-              put(debt(1, 1)),
-              put(debt(1, 2)),
-              put(debt(1, 3)),
-              put(debt(255, 1)),
-              put(debt(256, 9))));
+              put(missingReplica(1, 1)),
+              put(missingReplica(1, 2)),
+              put(missingReplica(1, 3)),
+              put(missingReplica(255, 1)),
+              put(missingReplica(256, 9))));
       try (StoreView view = store.view()) {
-        assertEquals(List.of(debt(1, 1), debt(1, 2)), view.scan(Debt.of(1), 2));
-        assertEquals(List.of(debt(1, 3)), view.scan(Debt.of(1).after(debt(1, 2).key()), 10));
-        assertEquals(List.of(debt(255, 1)), view.scan(Debt.of(255), 10));
-        assertEquals(List.of(debt(256, 9)), view.scan(Debt.of(256), 10));
-        assertEquals(5, view.scan(Debt.all(), 10).size());
+        assertEquals(
+            List.of(missingReplica(1, 1), missingReplica(1, 2)),
+            view.scan(MissingReplica.of(1), 2));
+        assertEquals(
+            List.of(missingReplica(1, 3)),
+            view.scan(MissingReplica.of(1).after(missingReplica(1, 2).key()), 10));
+        assertEquals(List.of(missingReplica(255, 1)), view.scan(MissingReplica.of(255), 10));
+        assertEquals(List.of(missingReplica(256, 9)), view.scan(MissingReplica.of(256), 10));
+        assertEquals(5, view.scan(MissingReplica.all(), 10).size());
       }
     }
   }
 
   @Test
   void aRangeOfRowsGoesUpToAKeyThatStays() {
-    Change range = new Change.DeleteRange(debt(1, 2).key(), debt(2, 1).key());
+    Change range = new Change.DeleteRange(missingReplica(1, 2).key(), missingReplica(2, 1).key());
     byte[] entry = LogEntryCodec.encode(IDENTITY, List.of(range));
     try (MetadataStore store = open("a")) {
-      store.commit(1, List.of(put(debt(1, 1)), put(debt(1, 2)), put(debt(1, 3)), put(debt(2, 1))));
+      store.commit(
+          1,
+          List.of(
+              put(missingReplica(1, 1)),
+              put(missingReplica(1, 2)),
+              put(missingReplica(1, 3)),
+              put(missingReplica(2, 1))));
       store.commit(2, LogEntryCodec.decode(ByteBuffer.wrap(entry)).changes());
       try (StoreView view = store.view()) {
-        assertEquals(List.of(debt(1, 1), debt(2, 1)), view.scan(Debt.all(), 10));
+        assertEquals(
+            List.of(missingReplica(1, 1), missingReplica(2, 1)),
+            view.scan(MissingReplica.all(), 10));
       }
     }
   }
@@ -324,8 +336,8 @@ final class MetadataStoreTest {
     }
   }
 
-  private static Debt debt(int node, long chunk) {
-    return new Debt(node, 1, new ChunkId(1, chunk));
+  private static MissingReplica missingReplica(int node, long chunk) {
+    return new MissingReplica(node, 1, new ChunkId(1, chunk));
   }
 
   private static EncodedChange put(Row row) {

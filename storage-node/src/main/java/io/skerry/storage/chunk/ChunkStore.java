@@ -24,11 +24,11 @@ public interface ChunkStore extends AutoCloseable {
   /// Consecutive blocks of a chunk, their checksums verified.
   ///
   /// @throws ChunkRefusedException CHECKSUM_MISMATCH if the disk does not hold what was written
-  SealedRun read(ChunkRecord chunk, int firstBlock, int blocks);
+  EncryptedRun read(ChunkRecord chunk, int firstBlock, int blocks);
 
   /// Lets the memory of blocks that were read be used for the next ones. Nobody may look at them
   /// any more; whoever does not know that leaves them to the collector.
-  void release(SealedRun run);
+  void release(EncryptedRun run);
 
   /// Deletes a chunk and everything of it. One that is not here counts as deleted.
   ///
@@ -36,7 +36,7 @@ public interface ChunkStore extends AutoCloseable {
   CompletableFuture<Void> delete(ChunkKey key);
 
   /// Answers a question about everything that is here, from one moment.
-  <T> T look(Function<Holdings, T> question);
+  <T> T look(Function<ChunkInventory, T> question);
 
   /// Why the store cannot be trusted with writes any more, once the disk has failed.
   Optional<String> failure();

@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 /// chunk.
 public interface ChunkWrite extends AutoCloseable {
   /// Takes the next block. The store copies what it keeps.
-  void append(SealedBlock block);
+  void append(EncryptedBlock block);
 
   /// Completes when the chunk is durable; from then on it takes nothing more.
-  CompletableFuture<ChunkRecord> seal(int length, int checksum);
+  CompletableFuture<ChunkRecord> encrypt(int length, int checksum);
 
   /// Drops everything that was not sealed.
   @Override

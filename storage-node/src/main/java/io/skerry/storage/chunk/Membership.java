@@ -121,9 +121,9 @@ public record Membership(
             chunk.checksum()));
   }
 
-  private static Optional<ChunkRefusedException> refused(String why) {
+  private static Optional<ChunkRefusedException> refused(String reason) {
     return Optional.of(
         new ChunkRefusedException(
-            ErrorCode.CAPABILITY_REFUSED, "the capability is refused: " + why));
+            ErrorCode.CAPABILITY_REFUSED, "the capability is refused: " + reason));
   }
 }

@@ -9,8 +9,8 @@ import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.chunk.SignedReceipt;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
@@ -85,7 +85,7 @@ public final class ChunkMessages {
         .build();
   }
 
-  public static SealedRun run(BlockRun run) {
+  public static EncryptedRun run(BlockRun run) {
     List<Integer> checksums = new ArrayList<>(run.blocks());
     List<Integer> lengths = new ArrayList<>();
     for (int i = 0; i < run.blocks(); i++) {
@@ -95,11 +95,11 @@ public final class ChunkMessages {
       }
     }
     ByteBuffer payload = ByteBuffer.wrap(run.bytes(), run.offset(), run.length());
-    return new SealedRun(run.firstBlock(), checksums, lengths, payload);
+    return new EncryptedRun(run.firstBlock(), checksums, lengths, payload);
   }
 
   /// The run must not be changed afterwards; its payload lies on the heap.
-  public static BlockRun blocks(SealedRun run) {
+  public static BlockRun blocks(EncryptedRun run) {
     ByteBuffer payload = run.payload();
     BlockRun blocks =
         new BlockRun(

@@ -10,12 +10,12 @@ import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.Rebuild;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkOperation;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.FetchOrder;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.NodeKeys;
 import io.skerry.storage.chunk.PresentedCapability;
+import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.transport.security.Revocations;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,11 +66,11 @@ public final class MembershipMessages {
   /// Members that are up come first.
   ///
   /// @throws IllegalArgumentException if the task names an operation that there is not
-  public static FetchOrder order(FetchTask task) {
+  public static ReplicationTask order(FetchTask task) {
     ChunkKey key = new ChunkKey(task.getPg(), ChunkMessages.chunk(task.getChunk()));
     Map<Integer, NodeAddress> addresses = new HashMap<>();
     task.getNodesList().forEach(node -> addresses.put(node.getNode(), node));
-    return new FetchOrder(
+    return new ReplicationTask(
         key,
         task.getEpoch(),
         task.getLength(),
@@ -80,18 +80,19 @@ public final class MembershipMessages {
         task.hasRebuild() ? Optional.of(rebuild(task, addresses)) : Optional.empty());
   }
 
-  private static FetchOrder.Rebuild rebuild(FetchTask task, Map<Integer, NodeAddress> addresses) {
+  private static ReplicationTask.Rebuild rebuild(
+      FetchTask task, Map<Integer, NodeAddress> addresses) {
     Rebuild rebuild = task.getRebuild();
-    List<FetchOrder.Fragment> fragments = new ArrayList<>();
+    List<ReplicationTask.Fragment> shards = new ArrayList<>();
     for (FragmentSource source : rebuild.getSourcesList()) {
       ChunkGrant grant = source.getGrant();
-      List<FetchOrder.Source> holders = sources(grant, addresses);
+      List<ReplicationTask.Source> holders = sources(grant, addresses);
       if (!holders.isEmpty()) {
         ChunkKey key = new ChunkKey(grant.getPg(), ChunkMessages.chunk(grant.getChunk()));
-        fragments.add(
-            new FetchOrder.Fragment(
+        shards.add(
+            new ReplicationTask.Fragment(
                 source.getFragment(),
-                new FetchOrder(
+                new ReplicationTask(
                     key,
                     grant.getEpoch(),
                     source.getLength(),
@@ -100,21 +101,21 @@ public final class MembershipMessages {
                     holders)));
       }
     }
-    Coding coding = new Coding(rebuild.getData(), rebuild.getParity());
-    return new FetchOrder.Rebuild(coding, rebuild.getFragment(), fragments);
+    ErasureScheme coding = new ErasureScheme(rebuild.getData(), rebuild.getParity());
+    return new ReplicationTask.Rebuild(coding, rebuild.getFragment(), shards);
   }
 
-  private static List<FetchOrder.Source> sources(
+  private static List<ReplicationTask.Source> sources(
       ChunkGrant grant, Map<Integer, NodeAddress> addresses) {
     List<MemberMac> members = new ArrayList<>(grant.getMembersList());
     members.removeIf(member -> !addresses.containsKey(member.getNode()));
     members.sort(Comparator.comparing(member -> !up(addresses, member)));
-    List<FetchOrder.Source> sources = new ArrayList<>();
+    List<ReplicationTask.Source> sources = new ArrayList<>();
     for (MemberMac member : members) {
       NodeAddress address = addresses.get(member.getNode());
       if (address != null) {
         sources.add(
-            new FetchOrder.Source(
+            new ReplicationTask.Source(
                 address.getName(), address.getAddress(), presented(grant, member)));
       }
     }

@@ -2,8 +2,8 @@ package io.skerry.storage.disks;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
-import io.skerry.storage.chunk.IncarnationMemory;
-import io.skerry.storage.chunk.Space;
+import io.skerry.storage.chunk.DiskSpace;
+import io.skerry.storage.chunk.IncarnationStore;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import java.io.IOException;
@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /// The disks of a node. One that fails, hangs or cannot be opened is left out until the next start:
 /// the node then lacks what it had there, which digests find and repair brings back (ADR 0070).
-public final class DiskSet implements IncarnationMemory, AutoCloseable {
+public final class DiskSet implements IncarnationStore, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskSet.class);
 
   private final List<Disk> disks;
   private final List<String> unopened;
-  private final SpreadStore store;
-  private final HangWatch hangs;
+  private final MultiDiskStore store;
+  private final HungDiskMonitor hangs;
 
   /// Whose disks, and how much of each may be used.
   ///
@@ -48,12 +48,12 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   private DiskSet(List<Disk> disks, List<String> unopened, long timeoutSeconds) {
     this.disks = List.copyOf(disks);
     this.unopened = List.copyOf(unopened);
-    this.hangs = new HangWatch(this.disks, timeoutSeconds);
+    this.hangs = new HungDiskMonitor(this.disks, timeoutSeconds);
     if (disks.size() > 1) {
       disks.forEach(disk -> disk.store().isolate(disks.size()));
       hangs.start();
     }
-    this.store = new SpreadStore(this.disks);
+    this.store = new MultiDiskStore(this.disks);
   }
 
   /// Opens all that can be opened.
@@ -75,7 +75,7 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
     if (disks.isEmpty()) {
       throw new StartRefusedException(String.join("; ", unopened));
     }
-    unopened.forEach(why -> log.atError().addKeyValue("why", why).log("disk-left-out"));
+    unopened.forEach(reason -> log.atError().addKeyValue("why", reason).log("disk-left-out"));
     return new DiskSet(disks, unopened, spec.timeoutSeconds());
   }
 
@@ -110,8 +110,11 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   }
 
   /// Their room.
-  public Space space() {
-    return store.inUse().stream().map(disk -> disk.space().get()).reduce(Space::plus).orElseThrow();
+  public DiskSpace space() {
+    return store.inUse().stream()
+        .map(disk -> disk.space().get())
+        .reduce(DiskSpace::plus)
+        .orElseThrow();
   }
 
   /// For each disk that is left out, which it is and why.
@@ -133,7 +136,9 @@ public final class DiskSet implements IncarnationMemory, AutoCloseable {
   private static Stream<String> named(
       List<Disk> some, Function<RocksChunkStore, Optional<String>> trouble) {
     return some.stream()
-        .flatMap(disk -> trouble.apply(disk.store()).map(why -> disk.data() + ": " + why).stream());
+        .flatMap(
+            disk ->
+                trouble.apply(disk.store()).map(reason -> disk.data() + ": " + reason).stream());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.skerry.storage.disks;
 
-import io.skerry.storage.chunk.Space;
+import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.store.DataDirectory;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The room that is left on one disk, measured at most once a second.
-final class SpaceGauge implements Supplier<Space> {
+final class SpaceGauge implements Supplier<DiskSpace> {
   private static final Logger log = LoggerFactory.getLogger(SpaceGauge.class);
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -18,7 +18,7 @@ final class SpaceGauge implements Supplier<Space> {
   private final long capacityBytes;
   private final long minFreeBytes;
   private final LongSupplier nanoClock;
-  private Space last = new Space(0, 0);
+  private DiskSpace last = new DiskSpace(0, 0);
   private long measuredAt;
   private boolean measured;
 
@@ -30,7 +30,7 @@ final class SpaceGauge implements Supplier<Space> {
   }
 
   @Override
-  public synchronized Space get() {
+  public synchronized DiskSpace get() {
     long now = nanoClock.getAsLong();
     if (!measured || now - measuredAt > KEPT_NANOS) {
       last = measure();
@@ -40,11 +40,11 @@ final class SpaceGauge implements Supplier<Space> {
     return last;
   }
 
-  private Space measure() {
+  private DiskSpace measure() {
     try {
-      Space.Disk disk = data.disk(this::reserve);
+      DiskSpace.Disk disk = data.disk(this::reserve);
       long used = data.store().bytes();
-      Space now = Space.of(disk, capacityBytes, used, reserve(disk.totalBytes()));
+      DiskSpace now = DiskSpace.of(disk, capacityBytes, used, reserve(disk.totalBytes()));
       if (last.accepting() != now.accepting() && measured) {
         log.atWarn().addKeyValue("freeBytes", now.freeBytes()).log("space-changed");
       }
@@ -54,11 +54,11 @@ final class SpaceGauge implements Supplier<Space> {
       return now;
     } catch (IOException e) {
       log.atError().setCause(e).log("space-unknown");
-      return new Space(last.capacityBytes(), 0); // a disk that does not answer takes no chunks
+      return new DiskSpace(last.capacityBytes(), 0); // a disk that does not answer takes no chunks
     }
   }
 
   private long reserve(long diskBytes) {
-    return minFreeBytes == 0 ? Space.defaultReserve(diskBytes) : minFreeBytes;
+    return minFreeBytes == 0 ? DiskSpace.defaultReserve(diskBytes) : minFreeBytes;
   }
 }

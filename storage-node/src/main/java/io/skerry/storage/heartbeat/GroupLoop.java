@@ -23,34 +23,38 @@ import org.slf4j.LoggerFactory;
 final class GroupLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
   private static final long BEAT_MILLIS = 1_000;
-  private static final long BEAT_MILLIS_MIN = 100;
-  private static final long BEAT_MILLIS_MAX = 5_000;
+  private static final long MIN_BEAT_MILLIS = 100;
+  private static final long MAX_BEAT_MILLIS = 5_000;
   private static final int BEATS_OF_WORK = 8;
-  private static final int REASON_CHARS_MAX = 500;
+  private static final int MAX_REASON_CHARS = 500;
 
   /// Damaged copies that one heartbeat names; more are refused.
-  private static final int DAMAGED_MAX = 256;
+  private static final int MAX_DAMAGED = 256;
 
   private final int group;
   private final LeaderClient leader;
   private final MembershipView membership;
-  private final TaskDesk desk;
-  private final DigestDesk digests;
-  private final KeptMark mark;
+  private final TaskExecutor desk;
+  private final DigestResponder digests;
+  private final ProgressTokenFile mark;
   private final TaskResults results = new TaskResults();
   private final Pace pace = new Pace();
   private long newestIndex;
   private long newestIncarnation;
   private boolean reached = true;
-  private long busyMillis = BEAT_MILLIS_MIN;
+  private long busyMillis = MIN_BEAT_MILLIS;
 
   GroupLoop(
-      int group, LeaderClient leader, MembershipView membership, TaskDesk desk, KeptMark mark) {
+      int group,
+      LeaderClient leader,
+      MembershipView membership,
+      TaskExecutor desk,
+      ProgressTokenFile mark) {
     this.group = group;
     this.leader = leader;
     this.membership = membership;
     this.desk = desk;
-    this.digests = new DigestDesk(group, desk.store());
+    this.digests = new DigestResponder(group, desk.store());
     this.mark = mark;
   }
 
@@ -72,11 +76,11 @@ final class GroupLoop implements AutoCloseable {
     }
   }
 
-  private void missed(String why) {
+  private void missed(String reason) {
     if (reached) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("why", why)
+          .addKeyValue("why", reason)
           .log("group-heartbeat-missed");
     }
     reached = false;
@@ -84,7 +88,7 @@ final class GroupLoop implements AutoCloseable {
 
   private long beat(Membership member) {
     Map<ChunkId, TaskResults.Result> carried = results.next();
-    List<ChunkKey> damaged = desk.damaged().news(group, DAMAGED_MAX);
+    List<ChunkKey> damaged = desk.damaged().news(group, MAX_DAMAGED);
     GroupHeartbeatRequest request = request(member, carried, damaged);
     GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request));
     results.reported(carried);
@@ -98,7 +102,7 @@ final class GroupLoop implements AutoCloseable {
     }
     long asked = reply.getNextMillis() == 0 ? BEAT_MILLIS : reply.getNextMillis();
     return Math.clamp(
-        asked, reply.getFetchCount() > 0 ? busyMillis : BEAT_MILLIS_MIN, BEAT_MILLIS_MAX);
+        asked, reply.getFetchCount() > 0 ? busyMillis : MIN_BEAT_MILLIS, MAX_BEAT_MILLIS);
   }
 
   /// The shortest pause. It grows while the work at hand lasts for many: orders that are repeated
@@ -107,7 +111,7 @@ final class GroupLoop implements AutoCloseable {
   /// @param done in the last pause
   static long busyMillis(long lastMillis, int queued, int done) {
     boolean plenty = queued > BEATS_OF_WORK * (done + 1);
-    return Math.clamp(plenty ? lastMillis * 2 : lastMillis / 2, BEAT_MILLIS_MIN, BEAT_MILLIS);
+    return Math.clamp(plenty ? lastMillis * 2 : lastMillis / 2, MIN_BEAT_MILLIS, BEAT_MILLIS);
   }
 
   private GroupHeartbeatRequest request(
@@ -129,7 +133,7 @@ final class GroupLoop implements AutoCloseable {
                     FailedTask.newBuilder()
                         .setChunk(ChunkMessages.chunk(chunk))
                         .setReason(
-                            reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))));
+                            reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))));
           }
         });
     damaged.forEach(

@@ -1,7 +1,7 @@
 package io.skerry.storage.heartbeat;
 
-import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.heartbeat.LeaderClient;
+import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.store.DataDirectory;
@@ -14,20 +14,20 @@ import org.slf4j.LoggerFactory;
 /// One {@link GroupLoop} for each metadata group that the membership names.
 public final class GroupLoops implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupLoops.class);
-  private static final int GROUPS_MAX = 1_024;
+  private static final int MAX_GROUPS = 1_024;
 
   private final PeerChannels channels;
-  private final KeptServers metadataServers;
+  private final PersistedServerList metadataServers;
   private final MembershipView membership;
-  private final TaskDesk desk;
+  private final TaskExecutor desk;
   private final DataDirectory notes;
   private final Map<Integer, GroupLoop> loops = new ConcurrentHashMap<>();
 
   public GroupLoops(
       PeerChannels channels,
-      KeptServers metadataServers,
+      PersistedServerList metadataServers,
       MembershipView membership,
-      TaskDesk desk,
+      TaskExecutor desk,
       DataDirectory notes) {
     this.channels = channels;
     this.metadataServers = metadataServers;
@@ -39,14 +39,14 @@ public final class GroupLoops implements AutoCloseable {
   /// Begins and ends loops as the groups come and go.
   public void follow(Membership member) {
     for (int group : member.groups()) {
-      if (loops.size() < GROUPS_MAX && !loops.containsKey(group)) {
+      if (loops.size() < MAX_GROUPS && !loops.containsKey(group)) {
         GroupLoop loop =
             new GroupLoop(
                 group,
                 new LeaderClient(channels::metadataChannel, metadataServers),
                 membership,
                 desk,
-                new KeptMark(notes, group));
+                new ProgressTokenFile(notes, group));
         loops.put(group, loop);
         loop.start();
         log.atInfo().addKeyValue("group", group).log("group-followed");

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// waits here: each heartbeat looks how far the handshakes are. It brings one probe at most and
 /// takes one result, which bounds them.
 final class PeerProbes {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final PeerChannels channels;
   private final LongSupplier nanoClock;
@@ -38,7 +38,7 @@ final class PeerProbes {
   synchronized Optional<ProbeResult> result() {
     for (Probe probe : List.copyOf(running)) {
       boolean reached = connected(probe.target());
-      if (reached || nanoClock.getAsLong() - probe.begunNanos() > PATIENCE_NANOS) {
+      if (reached || nanoClock.getAsLong() - probe.begunNanos() > TIMEOUT_NANOS) {
         running.remove(probe);
         return Optional.of(
             ProbeResult.newBuilder().setNode(probe.target().getNode()).setReached(reached).build());

@@ -3,7 +3,7 @@ package io.skerry.storage.heartbeat;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.storage.chunk.IncarnationMemory;
+import io.skerry.storage.chunk.IncarnationStore;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.codec.MembershipMessages;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class StorageMembership
     implements HeartbeatClient.Handler, MembershipView, AutoCloseable {
   private final PeerProbes probes;
-  private final IncarnationMemory incarnations;
+  private final IncarnationStore incarnations;
   private final Supplier<DiskReport> disks;
   private final BooleanSupplier failed;
   private final List<Consumer<Membership>> listeners = new CopyOnWriteArrayList<>();
@@ -32,7 +32,7 @@ public final class StorageMembership
   /// @param failed whether all disks have failed
   public StorageMembership(
       PeerChannels channels,
-      IncarnationMemory incarnations,
+      IncarnationStore incarnations,
       Supplier<DiskReport> disks,
       BooleanSupplier failed) {
     this.probes = new PeerProbes(channels, System::nanoTime);

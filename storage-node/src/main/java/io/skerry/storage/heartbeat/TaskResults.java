@@ -7,7 +7,7 @@ import java.util.Map;
 
 /// What became of the tasks of one group; kept until a heartbeat that carried it was answered.
 final class TaskResults {
-  private static final int REPORTED_MAX = 1_000;
+  private static final int MAX_REPORTED = 1_000;
 
   private final Map<ChunkId, Result> results = new LinkedHashMap<>();
 
@@ -19,7 +19,7 @@ final class TaskResults {
   synchronized Map<ChunkId, Result> next() {
     Map<ChunkId, Result> oldest = new LinkedHashMap<>();
     for (Map.Entry<ChunkId, Result> entry : results.entrySet()) {
-      if (oldest.size() == REPORTED_MAX) {
+      if (oldest.size() == MAX_REPORTED) {
         break;
       }
       oldest.put(entry.getKey(), entry.getValue());

@@ -6,14 +6,14 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.Space;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.scrub.Doubts;
-import io.skerry.storage.traffic.StallWatch;
-import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.storage.scrub.PriorityScrubQueue;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.concurrent.Executor;
@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 public record ChunkCalls(
     ChunkStore store,
     MembershipView membership,
-    Supplier<Space> space,
-    StreamLimit writes,
-    StreamLimit puts,
-    StreamLimit reads,
-    StallWatch stalls,
+    Supplier<DiskSpace> space,
+    StreamLimiter writes,
+    StreamLimiter puts,
+    StreamLimiter reads,
+    StalledStreamMonitor stalls,
     TrafficCounters counters,
-    Doubts doubts,
+    PriorityScrubQueue doubts,
     Executor workers,
     LongSupplier nanoClock) {
 

@@ -20,9 +20,9 @@ import io.skerry.transport.security.PeerIdentity;
 public final class ChunkServiceEndpoint implements BindableService {
 
   private final ChunkCalls calls;
-  private final Onward onward;
+  private final ForwardingContext onward;
 
-  public ChunkServiceEndpoint(ChunkCalls calls, Onward onward) {
+  public ChunkServiceEndpoint(ChunkCalls calls, ForwardingContext onward) {
     this.calls = calls;
     this.onward = onward;
   }
@@ -37,29 +37,29 @@ public final class ChunkServiceEndpoint implements BindableService {
         .build();
   }
 
-  private StreamObserver<BulkMessage<WriteFrame>> write(StreamObserver<Receipt> answers) {
+  private StreamObserver<BulkMessage<WriteFrame>> write(StreamObserver<Receipt> responses) {
     WriteCall call =
         new WriteCall(
             calls,
             PeerIdentity.CALLER.get(),
-            Sender.of((ServerCallStreamObserver<Receipt>) answers));
+            WriteResponder.of((ServerCallStreamObserver<Receipt>) responses));
     call.begin();
     return call;
   }
 
-  private StreamObserver<BulkMessage<WriteFrame>> relay(StreamObserver<MemberAnswer> answers) {
+  private StreamObserver<BulkMessage<WriteFrame>> relay(StreamObserver<MemberAnswer> responses) {
     RelayCall call =
         new RelayCall(
             calls,
             PeerIdentity.CALLER.get(),
             onward,
-            (ServerCallStreamObserver<MemberAnswer>) answers);
+            (ServerCallStreamObserver<MemberAnswer>) responses);
     call.begin();
     return call;
   }
 
-  private void put(BulkMessage<PutRequest> request, StreamObserver<Receipt> answers) {
-    new PutCall(calls, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) answers)
+  private void put(BulkMessage<PutRequest> request, StreamObserver<Receipt> responses) {
+    new PutCall(calls, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) responses)
         .begin(request);
   }
 

@@ -6,14 +6,14 @@ import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
+import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.IncomingChunkValidator;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.SealedBlock;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.security.PeerIdentity;
@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
 final class PutCall {
   private final ChunkCalls calls;
   private final PeerIdentity caller;
-  private final ServerCallStreamObserver<Receipt> answers;
-  private Optional<StreamLimit.Entry> place = Optional.empty();
+  private final ServerCallStreamObserver<Receipt> responses;
+  private Optional<StreamLimiter.Entry> place = Optional.empty();
   private Object chunk = "unknown";
   private boolean closed;
 
-  PutCall(ChunkCalls calls, PeerIdentity caller, ServerCallStreamObserver<Receipt> answers) {
+  PutCall(ChunkCalls calls, PeerIdentity caller, ServerCallStreamObserver<Receipt> responses) {
     this.calls = calls;
     this.caller = caller;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   /// Runs on a worker.
   synchronized void begin(BulkMessage<PutRequest> request) {
-    answers.setOnCancelHandler(this::close);
+    responses.setOnCancelHandler(this::close);
     try {
       var member = calls.serving();
       var permitted =
@@ -88,8 +88,8 @@ final class PutCall {
                   () ->
                       new ChunkRefusedException(
                           ErrorCode.INVALID_ARGUMENT, "malformed put: it has no blocks"));
-      ChunkAssembly assembly = new ChunkAssembly(blockBytes);
-      List<SealedBlock> blocks = assembly.accept(ChunkMessages.run(run));
+      IncomingChunkValidator assembly = new IncomingChunkValidator(blockBytes);
+      List<EncryptedBlock> blocks = assembly.accept(ChunkMessages.run(run));
       assembly.finish(end.getLength(), end.getChecksum());
       Optional<ChunkRecord> existing = calls.store().find(permitted.key());
       if (existing.isPresent()) {
@@ -98,8 +98,8 @@ final class PutCall {
       }
       try (ChunkWrite write = calls.store().write(permitted.key(), blockBytes, epoch)) {
         blocks.forEach(write::append);
-        var sealed = write.seal(end.getLength(), end.getChecksum());
-        var _ = sealed.whenCompleteAsync(this::sealed, calls.workers());
+        var encrypted = write.encrypt(end.getLength(), end.getChecksum());
+        var _ = encrypted.whenCompleteAsync(this::encrypted, calls.workers());
       }
       calls.counters().bytesWritten().add(run.length());
     } catch (RuntimeException e) {
@@ -115,7 +115,7 @@ final class PutCall {
     return existing;
   }
 
-  private synchronized void sealed(@Nullable ChunkRecord stored, @Nullable Throwable failure) {
+  private synchronized void encrypted(@Nullable ChunkRecord stored, @Nullable Throwable failure) {
     if (closed) {
       return;
     }
@@ -135,8 +135,8 @@ final class PutCall {
   private void answer(ChunkRecord stored, int epoch) {
     Receipt receipt = ChunkMessages.receipt(calls.serving().receipt(stored, epoch));
     close();
-    answers.onNext(receipt);
-    answers.onCompleted();
+    responses.onNext(receipt);
+    responses.onCompleted();
   }
 
   private void fail(Throwable failure) {
@@ -144,13 +144,13 @@ final class PutCall {
       return;
     }
     close();
-    answers.onError(Failures.answer(failure, chunk, calls.counters()));
+    responses.onError(ErrorMapper.answer(failure, chunk, calls.counters()));
   }
 
   private synchronized void close() {
     if (!closed) {
       closed = true;
-      place.ifPresent(StreamLimit.Entry::leave);
+      place.ifPresent(StreamLimiter.Entry::leave);
     }
   }
 }

@@ -3,17 +3,17 @@ package io.skerry.storage.rpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.Membership;
-import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.traffic.StallWatch;
-import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// One range of a chunk on its way to a reader. Frames are read from the store only while the
 /// transport takes them, so a slow reader holds neither a thread nor more than a few frames.
-final class ReadCall implements StallWatch.Stream {
+final class ReadCall implements StalledStreamMonitor.Stream {
   private static final Logger log = LoggerFactory.getLogger(ReadCall.class);
   private static final int FRAME_BYTES = 256 * 1024;
 
@@ -35,7 +35,7 @@ final class ReadCall implements StallWatch.Stream {
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
-  private Optional<StreamLimit.Entry> place = Optional.empty();
+  private Optional<StreamLimiter.Entry> place = Optional.empty();
   private Optional<Range> range = Optional.empty();
   private long expiresAtMillis;
   private boolean closed;
@@ -65,7 +65,7 @@ final class ReadCall implements StallWatch.Stream {
       expiresAtMillis = permitted.capability().expiresAtMillis();
       Thread worker = Thread.currentThread();
       Runnable proceed = () -> admitted(permitted.key(), request);
-      StreamLimit.Entry entry =
+      StreamLimiter.Entry entry =
           calls
               .reads()
               .enter(
@@ -128,9 +128,9 @@ final class ReadCall implements StallWatch.Stream {
       while (frames.isReady() && !closed) {
         waitingSince = NOT_WAITING;
         Membership member = calls.serving(); // a long read ends when the node may no longer serve
-        RevocationGate.require(calls.membership(), shown);
+        RevocationInterceptor.require(calls.membership(), shown);
         requireUnexpired(member);
-        SealedRun run = calls.store().read(left.chunk, left.next, left.frameBlocks());
+        EncryptedRun run = calls.store().read(left.chunk, left.next, left.frameBlocks());
         int bytes = run.payload().remaining();
         frames.onNext(left.frame(run));
         calls.store().release(run); // gRPC has copied it into its own buffers
@@ -172,7 +172,7 @@ final class ReadCall implements StallWatch.Stream {
           .log("checksum-mismatch");
     }
     close();
-    frames.onError(Failures.answer(failure, chunk, calls.counters()));
+    frames.onError(ErrorMapper.answer(failure, chunk, calls.counters()));
   }
 
   private synchronized void close() {
@@ -182,7 +182,7 @@ final class ReadCall implements StallWatch.Stream {
     closed = true;
     waitingSince = NOT_WAITING;
     calls.stalls().remove(this);
-    place.ifPresent(StreamLimit.Entry::leave);
+    place.ifPresent(StreamLimiter.Entry::leave);
   }
 
   @Override
@@ -217,7 +217,7 @@ final class ReadCall implements StallWatch.Stream {
     }
 
     static Range of(ChunkRecord chunk, ReadRequest request) {
-      int total = SealedLayout.blocks(chunk.length(), chunk.blockBytes());
+      int total = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
       int from = request.getFirstBlock();
       int count = request.getBlocks() == 0 ? total - from : request.getBlocks();
       if (from < 0 || count < 0 || from > total || count > total - from) {
@@ -233,7 +233,7 @@ final class ReadCall implements StallWatch.Stream {
       return Math.min(end - next, Math.max(1, fitting));
     }
 
-    BulkMessage<ReadFrame> frame(SealedRun run) {
+    BulkMessage<ReadFrame> frame(EncryptedRun run) {
       ReadFrame envelope = ReadFrame.getDefaultInstance();
       if (first) {
         first = false;

@@ -19,14 +19,14 @@ import java.util.List;
 /// One chunk that a writer sends once for several members of a placement group: it is written here
 /// as by {@link WriteCall}, and every frame is passed on. The next one is asked for when this node
 /// and all others that still take part have room.
-final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender {
-  private static final int TARGETS_MAX = 8;
+final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteResponder {
+  private static final int MAX_TARGETS = 8;
 
   private final ChunkCalls calls;
-  private final Onward onward;
-  private final ServerCallStreamObserver<MemberAnswer> answers;
+  private final ForwardingContext onward;
+  private final ServerCallStreamObserver<MemberAnswer> responses;
   private final WriteCall own;
-  private final List<OnwardCopy> copies = new ArrayList<>();
+  private final List<ForwardedWrite> replicas = new ArrayList<>();
 
   /// Frames that the write here has asked for and the writer has not been.
   private int wanted;
@@ -37,16 +37,16 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
   RelayCall(
       ChunkCalls calls,
       PeerIdentity caller,
-      Onward onward,
-      ServerCallStreamObserver<MemberAnswer> answers) {
+      ForwardingContext onward,
+      ServerCallStreamObserver<MemberAnswer> responses) {
     this.calls = calls;
     this.onward = onward;
-    this.answers = answers;
+    this.responses = responses;
     this.own = new WriteCall(calls, caller, this);
   }
 
   void begin() {
-    answers.disableAutoRequest();
+    responses.disableAutoRequest();
     own.begin();
   }
 
@@ -56,7 +56,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
       begin(message);
       return;
     }
-    List<OnwardCopy> others = copies();
+    List<ForwardedWrite> others = replicas();
     others.forEach(copy -> copy.pass(message));
     calls.counters().bytesPassedOn().add((long) others.size() * message.payloadBytes());
     own.onNext(message);
@@ -70,19 +70,19 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
       refuse(
           ErrorTrailer.exception(
               ErrorCode.INVALID_ARGUMENT,
-              "malformed relay: at most " + TARGETS_MAX + " others, for the same chunk"));
+              "malformed relay: at most " + MAX_TARGETS + " others, for the same chunk"));
       return;
     }
     own.onNext(message);
-    List<OnwardCopy> opened = new ArrayList<>();
+    List<ForwardedWrite> opened = new ArrayList<>();
     synchronized (this) {
-      if (over || !copies.isEmpty()) {
+      if (over || !replicas.isEmpty()) {
         return;
       }
       for (RelayTarget target : header.getOnwardList()) {
-        opened.add(new OnwardCopy(target, onward.stalls(), this::grant, this::answer));
+        opened.add(new ForwardedWrite(target, onward.stalls(), this::grant, this::answer));
       }
-      copies.addAll(opened);
+      replicas.addAll(opened);
       unanswered += opened.size();
     }
     for (int i = 0; i < opened.size(); i++) {
@@ -91,7 +91,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
   }
 
   private static boolean sound(WriteHeader header) {
-    return header.getOnwardCount() <= TARGETS_MAX
+    return header.getOnwardCount() <= MAX_TARGETS
         && header.getOnwardList().stream()
             .map(RelayTarget::getCapability)
             .allMatch(
@@ -106,8 +106,8 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
         .build();
   }
 
-  private synchronized List<OnwardCopy> copies() {
-    return List.copyOf(copies);
+  private synchronized List<ForwardedWrite> replicas() {
+    return List.copyOf(replicas);
   }
 
   @Override
@@ -121,13 +121,13 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
   private void grant() {
     int now;
     synchronized (this) {
-      if (wanted == 0 || over || copies.stream().anyMatch(OnwardCopy::crowded)) {
+      if (wanted == 0 || over || replicas.stream().anyMatch(ForwardedWrite::crowded)) {
         return;
       }
       now = wanted;
       wanted = 0;
     }
-    answers.request(now);
+    responses.request(now);
   }
 
   /// They may still be on their way to others.
@@ -139,36 +139,36 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
     answer(MemberAnswer.newBuilder().setNode(receipt.getNode()).setReceipt(receipt).build());
   }
 
-  private void answer(MemberAnswer answer) {
+  private void answer(MemberAnswer response) {
     synchronized (this) {
       if (over) {
         return;
       }
-      answers.onNext(answer);
+      responses.onNext(response);
       unanswered--;
       if (unanswered == 0) {
         over = true;
-        answers.onCompleted();
+        responses.onCompleted();
       }
     }
     grant(); // one that has failed keeps nobody waiting
   }
 
   @Override
-  public void refuse(StatusRuntimeException why) {
+  public void refuse(StatusRuntimeException reason) {
     synchronized (this) {
       if (over) {
         return;
       }
       over = true;
-      answers.onError(why);
+      responses.onError(reason);
     }
-    copies().forEach(copy -> copy.cancel("the node that passes it on has refused it"));
+    replicas().forEach(copy -> copy.cancel("the node that passes it on has refused it"));
   }
 
   @Override
   public void whenGone(Runnable action) {
-    answers.setOnCancelHandler(
+    responses.setOnCancelHandler(
         () -> {
           action.run();
           abandon();
@@ -179,7 +179,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, Sender
     synchronized (this) {
       over = true;
     }
-    copies().forEach(copy -> copy.cancel("the writer is gone"));
+    replicas().forEach(copy -> copy.cancel("the writer is gone"));
   }
 
   @Override

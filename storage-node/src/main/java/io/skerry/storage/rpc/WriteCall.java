@@ -7,16 +7,16 @@ import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.SealedBlock;
-import io.skerry.storage.chunk.SealedRun;
+import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.EncryptedRun;
+import io.skerry.storage.chunk.IncomingChunkValidator;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.traffic.StallWatch;
-import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.net.Congestion;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// One chunk that a writer sends: header, blocks, end; then the receipt. Another frame is asked for
 /// when one is with the store, so a call holds two at most: the next one arrives while the last one
 /// is written.
-final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallWatch.Stream {
+final class WriteCall
+    implements StreamObserver<BulkMessage<WriteFrame>>, StalledStreamMonitor.Stream {
   /// So long a write may outlast its capability: lines are thin, and programs write slowly. Until
   /// it ends, its chunk can be neither repaired nor deleted here.
   private static final long GRACE_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -38,8 +39,8 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
   private final PeerIdentity caller;
   private final PeerCertificate shown = PeerCertificate.SHOWN.get();
   private final Congestion congestion = CallerCongestion.OF_CALL.get();
-  private final Sender sender;
-  private Optional<StreamLimit.Entry> place = Optional.empty();
+  private final WriteResponder sender;
+  private Optional<StreamLimiter.Entry> place = Optional.empty();
   private Optional<Target> target = Optional.empty();
   private long endsAtMillis;
   private boolean ended;
@@ -47,7 +48,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
   private volatile long waitingSince = NOT_WAITING;
   private volatile long lostBefore;
 
-  WriteCall(ChunkCalls calls, PeerIdentity caller, Sender sender) {
+  WriteCall(ChunkCalls calls, PeerIdentity caller, WriteResponder sender) {
     this.calls = calls;
     this.caller = caller;
     this.sender = sender;
@@ -71,7 +72,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     if (closed) {
       return;
     }
-    place.ifPresent(StreamLimit.Entry::resume);
+    place.ifPresent(StreamLimiter.Entry::resume);
     try {
       WriteFrame frame = message.envelope();
       switch (frame.getFrameCase()) {
@@ -97,10 +98,10 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
             permitted.key(),
             permitted.capability().epoch(),
             header.getBlockBytes(),
-            new ChunkAssembly(header.getBlockBytes()));
+            new IncomingChunkValidator(header.getBlockBytes()));
     target = Optional.of(opened);
     endsAtMillis = permitted.capability().expiresAtMillis() + GRACE_MILLIS;
-    StreamLimit.Entry entry =
+    StreamLimiter.Entry entry =
         calls
             .writes()
             .enter(
@@ -139,8 +140,8 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     requireAllowed();
     // Many writes may have begun while there was room for one.
     calls.space().get().require();
-    SealedRun run = ChunkMessages.run(message);
-    for (SealedBlock block : open.assembly.accept(run)) {
+    EncryptedRun run = ChunkMessages.run(message);
+    for (EncryptedBlock block : open.assembly.accept(run)) {
       open.write.ifPresent(write -> write.append(block));
     }
     calls.counters().bytesWritten().add(run.payload().remaining());
@@ -149,7 +150,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
   }
 
   private void requireAllowed() {
-    RevocationGate.require(calls.membership(), shown);
+    RevocationInterceptor.require(calls.membership(), shown);
     long nanos = calls.nanoClock().getAsLong();
     if (calls
         .membership()
@@ -167,8 +168,10 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     ended = true;
     open.assembly.finish(end.getLength(), end.getChecksum());
     if (open.write.isPresent()) {
-      var sealed = open.write.get().seal(end.getLength(), end.getChecksum());
-      var _ = sealed.whenCompleteAsync((chunk, failure) -> sealed(chunk, failure), calls.workers());
+      var encrypted = open.write.get().encrypt(end.getLength(), end.getChecksum());
+      var _ =
+          encrypted.whenCompleteAsync(
+              (chunk, failure) -> encrypted(chunk, failure), calls.workers());
       return;
     }
     ChunkRecord existing = open.existing.orElseThrow();
@@ -179,7 +182,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     answer(existing, open.epoch);
   }
 
-  private synchronized void sealed(@Nullable ChunkRecord chunk, @Nullable Throwable failure) {
+  private synchronized void encrypted(@Nullable ChunkRecord chunk, @Nullable Throwable failure) {
     if (closed) {
       return;
     }
@@ -227,7 +230,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     }
     Object chunk = target.<Object>map(open -> open.key).orElse("unknown");
     close();
-    sender.refuse(Failures.answer(failure, chunk, calls.counters()));
+    sender.refuse(ErrorMapper.answer(failure, chunk, calls.counters()));
   }
 
   private synchronized void close() {
@@ -238,7 +241,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     waitingSince = NOT_WAITING;
     calls.stalls().remove(this);
     target.flatMap(open -> open.write).ifPresent(ChunkWrite::close);
-    place.ifPresent(StreamLimit.Entry::leave);
+    place.ifPresent(StreamLimiter.Entry::leave);
   }
 
   @Override
@@ -253,7 +256,7 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
 
   private synchronized void restNow() {
     if (waitingSince != NOT_WAITING) {
-      place.ifPresent(StreamLimit.Entry::rest);
+      place.ifPresent(StreamLimiter.Entry::rest);
     }
   }
 
@@ -282,11 +285,11 @@ final class WriteCall implements StreamObserver<BulkMessage<WriteFrame>>, StallW
     private final ChunkKey key;
     private final int epoch;
     private final int blockBytes;
-    private final ChunkAssembly assembly;
+    private final IncomingChunkValidator assembly;
     private Optional<ChunkRecord> existing = Optional.empty();
     private Optional<ChunkWrite> write = Optional.empty();
 
-    private Target(ChunkKey key, int epoch, int blockBytes, ChunkAssembly assembly) {
+    private Target(ChunkKey key, int epoch, int blockBytes, IncomingChunkValidator assembly) {
       this.key = key;
       this.epoch = epoch;
       this.blockBytes = blockBytes;

@@ -9,18 +9,18 @@ import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.proto.types.SealedLayout;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.chunk.MembershipView;
-import io.skerry.storage.rpc.ArrivalGate;
 import io.skerry.storage.rpc.CallerCongestion;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
-import io.skerry.storage.rpc.RevocationGate;
+import io.skerry.storage.rpc.IncompleteRequestLimiter;
+import io.skerry.storage.rpc.RevocationInterceptor;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
+import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.RoleGate;
-import io.skerry.transport.security.UnreadableRequests;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Optional;
@@ -32,15 +32,15 @@ import java.util.function.Consumer;
 final class ChunkPort implements AutoCloseable {
   /// A frame has at most one block if blocks are large. Messages are in memory before anybody knows
   /// whether their sender may write.
-  private static final int MESSAGE_BYTES_MAX = SealedLayout.BLOCK_BYTES_MAX + (64 << 10);
+  private static final int MAX_MESSAGE_BYTES = BlockLayout.MAX_BLOCK_BYTES + (64 << 10);
 
-  private static final int HEADER_BYTES_MAX = 16 << 10;
+  private static final int MAX_HEADER_BYTES = 16 << 10;
 
   /// Outside the heap, where Java allows as much as inside.
-  private static final long WIDE_BYTES_MAX = HeapBudget.bytes() / 8;
+  private static final long MAX_WIDE_BYTES = HeapBudget.bytes() / 8;
 
-  private static final int CALLS_PER_CONNECTION_MAX = 128;
-  private static final int ARRIVING_MAX = 8 * CALLS_PER_CONNECTION_MAX;
+  private static final int MAX_CALLS_PER_CONNECTION = 128;
+  private static final int MAX_ARRIVING = 8 * MAX_CALLS_PER_CONNECTION;
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
 
@@ -51,7 +51,7 @@ final class ChunkPort implements AutoCloseable {
   private static final long STOP_SECONDS = 5;
 
   /// Each encrypts some gigabytes a second.
-  private static final int LOOPS_MAX = 8;
+  private static final int MAX_LOOPS = 8;
 
   private final Server server;
   private final EventLoopGroup loops;
@@ -70,12 +70,12 @@ final class ChunkPort implements AutoCloseable {
       throws StartRefusedException {
     HostPort listen = config.listen();
     int window = (int) config.writeWindow().bytes();
-    WideWindows wide = new WideWindows(window, WIDE_BYTES_MAX, System::nanoTime);
+    FlowControlWindows wide = new FlowControlWindows(window, MAX_WIDE_BYTES, System::nanoTime);
     Consumer<Sockets.Opened> watch = opened -> wide.watch(opened.frames());
     CallerCongestion congestion = new CallerCongestion();
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
-            Math.min(LOOPS_MAX, NettyRuntime.availableProcessors()),
+            Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
             new DefaultThreadFactory("chunk-io", true),
             Sockets.loops());
     try {
@@ -88,14 +88,15 @@ final class ChunkPort implements AutoCloseable {
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
               .executor(workers)
               .intercept(congestion)
-              .intercept(new ArrivalGate(arrivingMax())) // each is called after the next one
-              .intercept(new RevocationGate(membership))
-              .intercept(new RoleGate(config.cluster()))
-              .addService(UnreadableRequests.refused(service.bindService()))
-              .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-              .maxInboundMetadataSize(HEADER_BYTES_MAX)
+              .intercept(
+                  new IncompleteRequestLimiter(maxArriving())) // each is called after the next one
+              .intercept(new RevocationInterceptor(membership))
+              .intercept(new AuthorizationInterceptor(config.cluster()))
+              .addService(MalformedRequests.refused(service.bindService()))
+              .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+              .maxInboundMetadataSize(MAX_HEADER_BYTES)
               .flowControlWindow(window)
-              .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+              .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
               .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
@@ -107,16 +108,16 @@ final class ChunkPort implements AutoCloseable {
       return new ChunkPort(server, loops);
     } catch (IOException e) {
       var _ = loops.shutdownGracefully();
-      String why =
+      String reason =
           Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse(e.getMessage());
-      throw new StartRefusedException("cannot listen on " + listen + ": " + why, e);
+      throw new StartRefusedException("cannot listen on " + listen + ": " + reason, e);
     }
   }
 
   /// The largest requests of one user fit into half of the heap, unless that is a tiny one.
-  private static int arrivingMax() {
-    long fitting = HeapBudget.bytes() / 2 / MESSAGE_BYTES_MAX;
-    return Math.clamp(fitting, CALLS_PER_CONNECTION_MAX, ARRIVING_MAX);
+  private static int maxArriving() {
+    long fitting = HeapBudget.bytes() / 2 / MAX_MESSAGE_BYTES;
+    return Math.clamp(fitting, MAX_CALLS_PER_CONNECTION, MAX_ARRIVING);
   }
 
   /// Tries a port, so that a taken one is known before any data is opened.

@@ -2,7 +2,7 @@ package io.skerry.storage.server;
 
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.Daemon;
-import io.skerry.daemon.runtime.Shortage;
+import io.skerry.daemon.runtime.ResourceExhaustion;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.Role;
 import java.nio.file.Path;
@@ -14,9 +14,9 @@ import java.time.Duration;
 public final class Main {
   /// A node whose disk fails is started again if it has served for so long. If it fails sooner, the
   /// last start was no cure: it stays away, and others take its place.
-  private static final Duration SERVED_MIN = Duration.ofHours(1);
+  private static final Duration MIN_SERVED = Duration.ofHours(1);
 
-  private static final Duration NOTES_MAX = Duration.ofSeconds(5);
+  private static final Duration MAX_NOTES = Duration.ofSeconds(5);
 
   private Main() {}
 
@@ -29,9 +29,10 @@ public final class Main {
     StorageServer server = StorageServer.start(StorageConfig.read(file));
     Daemon.serve(server);
     String failure = server.awaitFailure();
-    if (System.nanoTime() - began >= SERVED_MIN.toNanos() || Shortage.ofDescriptors(failure)) {
+    if (System.nanoTime() - began >= MIN_SERVED.toNanos()
+        || ResourceExhaustion.ofDescriptors(failure)) {
       // Exit so that the service manager restarts the node.
-      boolean _ = Thread.ofPlatform().daemon().start(server::prepareNextStart).join(NOTES_MAX);
+      boolean _ = Thread.ofPlatform().daemon().start(server::prepareNextStart).join(MAX_NOTES);
       Daemon.fail(Role.STORAGE, failure + "; a new start may help");
     }
   }

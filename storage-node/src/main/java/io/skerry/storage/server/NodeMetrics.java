@@ -3,10 +3,10 @@ package io.skerry.storage.server;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.GroupLoops;
-import io.skerry.storage.heartbeat.TaskDesk;
+import io.skerry.storage.heartbeat.TaskExecutor;
 import io.skerry.storage.rpc.ChunkCalls;
-import io.skerry.storage.scrub.DamagedCopies;
-import io.skerry.storage.scrub.Scrub;
+import io.skerry.storage.scrub.CorruptReplicas;
+import io.skerry.storage.scrub.Scrubber;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.storage.traffic.TrafficCounters;
 import java.util.List;
@@ -79,7 +79,7 @@ final class NodeMetrics {
   }
 
   static void bindQueues(
-      ServerMetrics metrics, ChunkCalls calls, TaskDesk tasks, GroupLoops groups) {
+      ServerMetrics metrics, ChunkCalls calls, TaskExecutor tasks, GroupLoops groups) {
     metrics.gauge(
         "skerry_storage_writes_active",
         "Writes in progress.",
@@ -102,8 +102,8 @@ final class NodeMetrics {
 
   static void bindScrub(
       ServerMetrics metrics,
-      List<Scrub> scrubs,
-      DamagedCopies corrupt,
+      List<Scrubber> scrubs,
+      CorruptReplicas corrupt,
       LongSupplier completedMillis) {
     metrics.counter(
         "skerry_storage_scrub_read_bytes_total",

@@ -4,8 +4,8 @@ import io.skerry.daemon.config.ByteSize;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
-import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
@@ -20,18 +20,18 @@ import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.GroupLoops;
 import io.skerry.storage.heartbeat.StorageMembership;
-import io.skerry.storage.heartbeat.TaskDesk;
-import io.skerry.storage.heartbeat.TaskDesk.FetchLimits;
+import io.skerry.storage.heartbeat.TaskExecutor;
+import io.skerry.storage.heartbeat.TaskExecutor.FetchLimits;
 import io.skerry.storage.rpc.ChunkCalls;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
-import io.skerry.storage.rpc.Onward;
-import io.skerry.storage.scrub.DamagedCopies;
-import io.skerry.storage.scrub.Doubts;
-import io.skerry.storage.scrub.Scrub;
-import io.skerry.storage.scrub.ScrubPace;
+import io.skerry.storage.rpc.ForwardingContext;
+import io.skerry.storage.scrub.CorruptReplicas;
+import io.skerry.storage.scrub.PriorityScrubQueue;
+import io.skerry.storage.scrub.ScrubSchedule;
+import io.skerry.storage.scrub.Scrubber;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.traffic.StallWatch;
-import io.skerry.storage.traffic.StreamLimit;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
@@ -62,31 +62,31 @@ public final class StorageServer implements Daemon.Server {
   /// Threads that may be inside RocksDB for callers; more only contend for the disk.
   private static final int WORKERS = 16;
 
-  private static final Duration ADMISSION_PATIENCE = Duration.ofSeconds(2);
-  private static final Duration STALL_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   /// Few chunks are fetched at a time, so a source that hangs holds up others.
-  private static final Duration SOURCE_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(10);
 
   /// Of who gets what writers want passed on: a writer gives this node up after five seconds.
-  private static final Duration MEMBER_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);
 
   /// Heap and direct memory that a stream may hold at most: frames in flight on both sides of the
   /// codec.
   private static final long STREAM_BYTES = 8L << 20;
 
-  private static final int STREAMS_MIN = 8;
-  private static final int STREAMS_MAX = 128;
-  private static final int DAMAGED_NAMED_MAX = 16;
+  private static final int MIN_STREAMS = 8;
+  private static final int MAX_STREAMS = 128;
+  private static final int MAX_DAMAGED_NAMED = 16;
 
   private final StorageConfig config;
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final TrafficCounters counters = new TrafficCounters();
-  private final DamagedCopies damaged = new DamagedCopies(System::nanoTime);
-  private final Doubts doubts = new Doubts(System::nanoTime);
+  private final CorruptReplicas damaged = new CorruptReplicas(System::nanoTime);
+  private final PriorityScrubQueue doubts = new PriorityScrubQueue(System::nanoTime);
   private final DiskSet disks;
   private final StorageMembership membership;
-  private final List<Scrub> scrubs;
+  private final List<Scrubber> scrubs;
   private final ChunkPort port;
   private final StatusPort status;
   private final HeartbeatClient heartbeats;
@@ -103,13 +103,13 @@ public final class StorageServer implements Daemon.Server {
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
       DataDirectory first = disks.directories().getFirst();
-      KeptServers metadata =
-          new KeptServers(config.metadataAddresses(), first.directory(), first::note);
+      PersistedServerList metadata =
+          new PersistedServerList(config.metadataAddresses(), first.directory(), first::note);
       PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
       PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
       membership = kept(new StorageMembership(leaders, disks, this::reported, this::failed));
       heartbeats = kept(heartbeats(tls, leaders, metadata));
-      TaskDesk desk = kept(desk(fetcher(peers, timer)));
+      TaskExecutor desk = kept(desk(fetcher(peers, timer)));
       GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk, first));
       ChunkCalls calls = calls(workers, timer);
       scrubs = disks.directories().stream().map(disk -> kept(scrub(disk, calls))).toList();
@@ -124,7 +124,7 @@ public final class StorageServer implements Daemon.Server {
       ServerMetrics metrics = metrics(calls, desk, groups);
       membership.addListener(groups::follow);
       heartbeats.start();
-      scrubs.forEach(Scrub::start);
+      scrubs.forEach(Scrubber::start);
       status = kept(new StatusPort(config.statusListen(), this::health, metrics::scrape));
       started = true;
     } finally {
@@ -134,13 +134,14 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
-  private TaskDesk desk(ChunkFetcher fetcher) {
+  private TaskExecutor desk(ChunkFetcher fetcher) {
     var limits = new FetchLimits(config.repair().maxRate().bytes(), disks.directories().size());
-    return new TaskDesk(
+    return new TaskExecutor(
         disks.store(), fetcher, membership, disks::space, counters, damaged, limits);
   }
 
-  private HeartbeatClient heartbeats(MutualTls tls, PeerChannels leaders, KeptServers metadata) {
+  private HeartbeatClient heartbeats(
+      MutualTls tls, PeerChannels leaders, PersistedServerList metadata) {
     Clock clock = Clock.systemUTC();
     var certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
     var source = new HeartbeatSource(profile(), certificate, clock);
@@ -156,20 +157,20 @@ public final class StorageServer implements Daemon.Server {
     disks
         .silence()
         .ifPresent(
-            why -> {
-              throw new ChunkRefusedException(ErrorCode.NOT_SERVING, why);
+            reason -> {
+              throw new ChunkRefusedException(ErrorCode.NOT_SERVING, reason);
             });
     return new DiskReport(disks.space(), disks.lost(), disks.damage().orElse(""));
   }
 
-  private static Onward onward(PeerChannels peers, ScheduledExecutorService timer) {
-    StallWatch members = new StallWatch(MEMBER_PATIENCE, System::nanoTime);
+  private static ForwardingContext onward(PeerChannels peers, ScheduledExecutorService timer) {
+    StalledStreamMonitor members = new StalledStreamMonitor(MEMBER_TIMEOUT, System::nanoTime);
     members.start(timer);
-    return new Onward(peers, members);
+    return new ForwardingContext(peers, members);
   }
 
   private ChunkFetcher fetcher(PeerChannels peers, ScheduledExecutorService timer) {
-    StallWatch sources = new StallWatch(SOURCE_PATIENCE, System::nanoTime);
+    StalledStreamMonitor sources = new StalledStreamMonitor(SOURCE_TIMEOUT, System::nanoTime);
     sources.start(timer);
     return new ChunkFetcher(disks.store(), peers, counters, damaged, sources);
   }
@@ -206,7 +207,7 @@ public final class StorageServer implements Daemon.Server {
 
   /// After a failure: notes that everything is to be read again. May hang like the disk.
   void prepareNextStart() {
-    scrubs.forEach(Scrub::close);
+    scrubs.forEach(Scrubber::close);
   }
 
   /// The port of health and metrics.
@@ -254,17 +255,17 @@ public final class StorageServer implements Daemon.Server {
 
   private ChunkCalls calls(ExecutorService workers, ScheduledExecutorService timer) {
     int streams =
-        (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) STREAMS_MIN, STREAMS_MAX);
+        (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) MIN_STREAMS, MAX_STREAMS);
     int writes = (int) Math.max(1, ((long) streams << 20) / config.writeWindow().bytes());
-    StallWatch stalls = new StallWatch(STALL_PATIENCE, System::nanoTime);
+    StalledStreamMonitor stalls = new StalledStreamMonitor(STALL_TIMEOUT, System::nanoTime);
     stalls.start(timer);
     return new ChunkCalls(
         disks.store(),
         membership,
         disks::space,
-        new StreamLimit(writes, writes, ADMISSION_PATIENCE, timer),
-        new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
-        new StreamLimit(streams, streams, ADMISSION_PATIENCE, timer),
+        new StreamLimiter(writes, writes, ADMISSION_TIMEOUT, timer),
+        new StreamLimiter(streams, streams, ADMISSION_TIMEOUT, timer),
+        new StreamLimiter(streams, streams, ADMISSION_TIMEOUT, timer),
         stalls,
         counters,
         doubts,
@@ -272,13 +273,13 @@ public final class StorageServer implements Daemon.Server {
         System::nanoTime);
   }
 
-  private Scrub scrub(DataDirectory disk, ChunkCalls calls) {
-    return new Scrub(
+  private Scrubber scrub(DataDirectory disk, ChunkCalls calls) {
+    return new Scrubber(
         disk.store(),
         damaged,
         doubts,
-        new ScrubPace(config.scrub().interval(), config.scrub().maxRate().bytes()),
-        new Scrub.Around(
+        new ScrubSchedule(config.scrub().interval(), config.scrub().maxRate().bytes()),
+        new Scrubber.Around(
             disks.store(),
             () ->
                 calls.reads().admitted() + calls.writes().admitted() + calls.puts().admitted() > 0,
@@ -287,7 +288,7 @@ public final class StorageServer implements Daemon.Server {
         Clock.systemUTC());
   }
 
-  private ServerMetrics metrics(ChunkCalls calls, TaskDesk desk, GroupLoops groups) {
+  private ServerMetrics metrics(ChunkCalls calls, TaskExecutor desk, GroupLoops groups) {
     ServerMetrics metrics = kept(new ServerMetrics());
     metrics.gauge(
         "skerry_storage_serving",
@@ -328,12 +329,16 @@ public final class StorageServer implements Daemon.Server {
     membership.serving().ifPresent(member -> health.put("id", member.node()));
     health.put("allChunksRead", allReadMillis() == 0 ? "never" : lastRead());
     health.put("lostDisks", disks.lost());
-    health.put("damagedCopies", damaged.named(DAMAGED_NAMED_MAX));
+    health.put("damagedCopies", damaged.named(MAX_DAMAGED_NAMED));
     return health;
   }
 
   private long allReadMillis() {
-    return scrubs.stream().filter(Scrub::atWork).mapToLong(Scrub::endedMillis).min().orElse(0);
+    return scrubs.stream()
+        .filter(Scrubber::atWork)
+        .mapToLong(Scrubber::endedMillis)
+        .min()
+        .orElse(0);
   }
 
   private String lastRead() {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// the store can start, recover and delete, and made again when there is room.
 public final class Ballast {
   /// Twice what RocksDB wants to see free before it writes again after the disk was full.
-  private static final long BYTES_MAX = 32L << 20;
+  private static final long MAX_BYTES = 32L << 20;
 
   private static final int PIECE_BYTES = 1 << 20;
   private static final Logger log = LoggerFactory.getLogger(Ballast.class);
@@ -33,7 +33,7 @@ public final class Ballast {
   ///
   /// @return whether it is gone
   boolean release(long usableBytes, boolean outOfSpace) throws IOException {
-    boolean needed = outOfSpace || usableBytes < BYTES_MAX / 2;
+    boolean needed = outOfSpace || usableBytes < MAX_BYTES / 2;
     if (!needed || !Files.deleteIfExists(file)) {
       return false;
     }
@@ -43,7 +43,7 @@ public final class Ballast {
 
   /// Takes room if there is enough beyond the reserve.
   void fill(long usableBytes, long reserveBytes) throws IOException {
-    long bytes = Math.min(BYTES_MAX, reserveBytes / 2);
+    long bytes = Math.min(MAX_BYTES, reserveBytes / 2);
     if (usableBytes < reserveBytes + bytes || heldBytes() == bytes) {
       return;
     }

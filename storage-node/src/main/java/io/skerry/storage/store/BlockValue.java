@@ -1,7 +1,7 @@
 package io.skerry.storage.store;
 
-import io.skerry.proto.types.SealedLayout;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.proto.types.BlockLayout;
+import io.skerry.storage.chunk.EncryptedBlock;
 import java.nio.ByteBuffer;
 
 /// The value of a block: version, sealed length, CRC-32C of the sealed bytes, sealed bytes.
@@ -11,18 +11,18 @@ final class BlockValue {
 
   private BlockValue() {}
 
-  static byte[] encode(SealedBlock block) {
+  static byte[] encode(EncryptedBlock block) {
     byte[] value = new byte[HEADER_BYTES + block.bytes().remaining()];
     put(ByteBuffer.wrap(value), block);
     return value;
   }
 
   /// The same into a buffer, which is cleared before and flipped after.
-  static ByteBuffer encode(ByteBuffer target, SealedBlock block) {
+  static ByteBuffer encode(ByteBuffer target, EncryptedBlock block) {
     return put(target.clear(), block).flip();
   }
 
-  private static ByteBuffer put(ByteBuffer target, SealedBlock block) {
+  private static ByteBuffer put(ByteBuffer target, EncryptedBlock block) {
     return target
         .put(VERSION)
         .putInt(block.bytes().remaining())
@@ -35,10 +35,10 @@ final class BlockValue {
   /// @return the checksum that was written
   /// @throws IllegalArgumentException if the bytes are no block of this plaintext length
   static int checksum(ByteBuffer value, int plainBytes) {
-    int sealedBytes = value.remaining() - HEADER_BYTES;
-    if (!SealedLayout.possible(sealedBytes, plainBytes)
+    int encryptedBytes = value.remaining() - HEADER_BYTES;
+    if (!BlockLayout.possible(encryptedBytes, plainBytes)
         || value.get() != VERSION
-        || value.getInt() != sealedBytes) {
+        || value.getInt() != encryptedBytes) {
       throw new IllegalArgumentException("no sealed block of " + plainBytes + " bytes");
     }
     return value.getInt();

@@ -25,10 +25,10 @@ import org.rocksdb.RocksDBException;
 /// disk gets more of them as it fills (ADR 0119).
 final class BulkFamilies implements AutoCloseable {
   /// Copying a list of so many takes about as long as the syncs of a file on a fast disk.
-  static final int FILES_MAX = 2_048;
+  static final int MAX_FILES = 2_048;
 
   /// Each new one has RocksDB write the settings of all. Beyond this they grow evenly instead.
-  private static final int FAMILIES_MAX = 512;
+  private static final int MAX_FAMILIES = 512;
 
   private static final String PREFIX = "bulk-";
   private static final String FIRST = PREFIX + 0;
@@ -36,7 +36,7 @@ final class BulkFamilies implements AutoCloseable {
   private final RocksDB db;
   private final ColumnFamilyOptions options;
   private final NavigableMap<Integer, BulkFamily> families = new ConcurrentSkipListMap<>();
-  private volatile int filesMax = FILES_MAX;
+  private volatile int maxFiles = MAX_FILES;
   private BulkFamily filling;
   private int lastNumber;
 
@@ -70,12 +70,12 @@ final class BulkFamilies implements AutoCloseable {
 
   /// Overrides the number of files at which a family is full, for tests.
   void limit(int files) {
-    filesMax = files;
+    maxFiles = files;
   }
 
   /// Where new files go. Chunks that come together stay together, since they mostly go together.
   synchronized BulkFamily withRoom() throws RocksDBException {
-    if (filling.size().files() < filesMax) {
+    if (filling.size().files() < maxFiles) {
       return filling;
     }
     for (BulkFamily family : all()) {
@@ -83,7 +83,7 @@ final class BulkFamilies implements AutoCloseable {
         filling = family;
       }
     }
-    if (filling.size().files() >= filesMax && lastNumber + 1 < FAMILIES_MAX) {
+    if (filling.size().files() >= maxFiles && lastNumber + 1 < MAX_FAMILIES) {
       // No number is tried twice: a call that fails may have made its family, for the next start.
       int number = ++lastNumber;
       var wanted = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);

@@ -1,10 +1,10 @@
 package io.skerry.storage.store;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.storage.chunk.EncryptedBlock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
 /// Holds no blocks in memory.
 final class BulkFile implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BulkFile.class);
-  private static final int VALUE_BYTES_MAX =
-      BlockValue.HEADER_BYTES + SealedLayout.BLOCK_BYTES_MAX + SealedLayout.TAG_BYTES;
+  private static final int MAX_VALUE_BYTES =
+      BlockValue.HEADER_BYTES + BlockLayout.MAX_BLOCK_BYTES + BlockLayout.TAG_BYTES;
 
   /// Room for one value, of the thread that writes it.
   private static final ThreadLocal<ByteBuffer> SCRATCH =
-      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(VALUE_BYTES_MAX));
+      ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_VALUE_BYTES));
 
   private final ChunkDatabase database;
   private final Path file;
@@ -76,7 +76,7 @@ final class BulkFile implements AutoCloseable {
         });
   }
 
-  void put(ChunkKey chunk, SealedBlock block) {
+  void put(ChunkKey chunk, EncryptedBlock block) {
     var _ =
         database.use(
             handles -> {

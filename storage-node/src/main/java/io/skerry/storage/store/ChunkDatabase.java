@@ -1,6 +1,6 @@
 package io.skerry.storage.store;
 
-import io.skerry.daemon.runtime.Shortage;
+import io.skerry.daemon.runtime.ResourceExhaustion;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +31,8 @@ final class ChunkDatabase implements AutoCloseable {
   private final ReentrantReadWriteLock openness = new ReentrantReadWriteLock();
   private final List<AutoCloseable> resources;
   private final Handles handles;
-  private final DiskWatch syncs = new DiskWatch(System::nanoTime);
-  private final DiskWatch transfers = new DiskWatch(System::nanoTime);
+  private final DiskStallDetector syncs = new DiskStallDetector(System::nanoTime);
+  private final DiskStallDetector transfers = new DiskStallDetector(System::nanoTime);
   private final DiskCalls calls = new DiskCalls();
   private volatile Optional<String> failure = Optional.empty();
   private volatile Optional<String> listDamage = Optional.empty();
@@ -165,13 +165,13 @@ final class ChunkDatabase implements AutoCloseable {
   }
 
   /// Sees writes that wait until the disk has them.
-  DiskWatch syncs() {
+  DiskStallDetector syncs() {
     return syncs;
   }
 
   /// Sees blocks that are read, or written to files. The system's memory answers for the disk now
   /// and then.
-  DiskWatch transfers() {
+  DiskStallDetector transfers() {
     return transfers;
   }
 
@@ -217,7 +217,7 @@ final class ChunkDatabase implements AutoCloseable {
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     String message = "the chunk store failed: " + String.valueOf(e.getMessage()).strip();
-    if (Shortage.ofDescriptors(message)) {
+    if (ResourceExhaustion.ofDescriptors(message)) {
       // Says nothing of the disk. But RocksDB takes no change any more if it was its own log or
       // merge.
       if (use == Use.CHANGE && !changeable()) {

@@ -13,7 +13,7 @@ import org.rocksdb.RocksIterator;
 /// Walks through the rows of chunks in the order of their keys.
 final class ChunkList {
   /// Rows that are looked at for the next bulk chunk: a writer waits meanwhile.
-  private static final int ROWS_MAX = 100_000;
+  private static final int MAX_ROWS = 100_000;
 
   private ChunkList() {}
 
@@ -51,7 +51,7 @@ final class ChunkList {
         RocksIterator rows = handles.db().newIterator(handles.chunks(), options)) {
       OptionalInt family = OptionalInt.of(handles.bulk().withRoom().number());
       int seen = 0;
-      for (rows.seek(ChunkKeys.row(absent)); rows.isValid() && seen < ROWS_MAX; rows.next()) {
+      for (rows.seek(ChunkKeys.row(absent)); rows.isValid() && seen < MAX_ROWS; rows.next()) {
         Optional<ChunkRecord> chunk = ChunkRowCodec.readable(rows.key(), rows.value());
         if (chunk.filter(it -> it.family().equals(family)).isPresent()) {
           return chunk.map(ChunkRecord::key);

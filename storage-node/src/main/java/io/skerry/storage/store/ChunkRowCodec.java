@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 /// family. Fields are only ever added behind.
 final class ChunkRowCodec {
   private static final byte VERSION = 1;
-  private static final int SEALED = 1;
+  private static final int ENCRYPTED = 1;
   private static final int BULK = 2;
   private static final int BYTES = 2 + 16 + 8 + 4;
 
@@ -20,7 +20,7 @@ final class ChunkRowCodec {
   static byte[] encode(ChunkRecord chunk) {
     return ByteBuffer.allocate(BYTES)
         .put(VERSION)
-        .put((byte) (SEALED | (chunk.bulk() ? BULK : 0)))
+        .put((byte) (ENCRYPTED | (chunk.bulk() ? BULK : 0)))
         .putInt(chunk.length())
         .putInt(chunk.checksum())
         .putInt(chunk.blockBytes())

@@ -15,8 +15,8 @@ import org.rocksdb.WriteOptions;
 /// One thread that takes all waiting writes, makes one batch of them and syncs it once: the more
 /// wait, the cheaper each one is.
 final class CommitLoop implements AutoCloseable {
-  private static final int WAITING_MAX = 1_024;
-  private static final int BATCH_BYTES_MAX = 8 << 20;
+  private static final int MAX_WAITING = 1_024;
+  private static final int MAX_BATCH_BYTES = 8 << 20;
 
   /// Wakes the thread at the end.
   private static final Waiting END =
@@ -24,7 +24,7 @@ final class CommitLoop implements AutoCloseable {
 
   private final ChunkDatabase database;
   private final ChunkTotals totals;
-  private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(WAITING_MAX);
+  private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(MAX_WAITING);
   private final Thread thread;
   private volatile boolean stopping;
 
@@ -43,7 +43,7 @@ final class CommitLoop implements AutoCloseable {
       waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     } else if (!queue.offer(waiting)) {
       waiting.refuse(
-          new ChunkRefusedException(ErrorCode.BUSY, WAITING_MAX + " writes wait for the disk"));
+          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " writes wait for the disk"));
     } else if (stopping && queue.remove(waiting)) {
       waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     }
@@ -85,7 +85,7 @@ final class CommitLoop implements AutoCloseable {
                   WriteBatch batch = new WriteBatch();
                   WriteOptions synced = new WriteOptions().setSync(true)) {
                 taken.getFirst().rows.addTo(handles, batch);
-                while (batch.getDataSize() < BATCH_BYTES_MAX && takeNext(taken)) {
+                while (batch.getDataSize() < MAX_BATCH_BYTES && takeNext(taken)) {
                   taken.getLast().rows.addTo(handles, batch);
                 }
                 write(handles, synced, batch, taken);
@@ -100,12 +100,12 @@ final class CommitLoop implements AutoCloseable {
     return database.calls().givenUp().isEmpty() && queue.drainTo(taken, 1) == 1;
   }
 
-  private void refuse(List<Waiting> taken, ChunkRefusedException why) {
+  private void refuse(List<Waiting> taken, ChunkRefusedException reason) {
     List<Waiting> all;
     synchronized (this) {
       all = List.copyOf(taken);
     }
-    all.forEach(waiting -> waiting.refuse(why));
+    all.forEach(waiting -> waiting.refuse(reason));
   }
 
   /// Rows and totals change together for whoever takes the lock.
@@ -145,8 +145,8 @@ final class CommitLoop implements AutoCloseable {
   }
 
   private record Waiting(Rows rows, Consumer<ChunkTotals> effect, CompletableFuture<Void> done) {
-    void refuse(ChunkRefusedException why) {
-      done.completeExceptionally(why);
+    void refuse(ChunkRefusedException reason) {
+      done.completeExceptionally(reason);
     }
   }
 }

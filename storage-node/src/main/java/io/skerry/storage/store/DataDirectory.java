@@ -3,8 +3,8 @@ package io.skerry.storage.store;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.IncarnationMemory;
-import io.skerry.storage.chunk.Space;
+import io.skerry.storage.chunk.DiskSpace;
+import io.skerry.storage.chunk.IncarnationStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -22,7 +22,7 @@ import org.rocksdb.Status;
 
 /// A node's data directory, opened and checked: `identity`, the database in `chunks`, files that
 /// are being written in `ingest`, RocksDB's native library in `native`, the {@link Ballast}.
-public final class DataDirectory implements IncarnationMemory, AutoCloseable {
+public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// What a storage node itself makes here before it writes its identity; file systems of their own
   /// have lost+found.
   private static final Set<String> OWN_ENTRIES =
@@ -243,18 +243,18 @@ public final class DataDirectory implements IncarnationMemory, AutoCloseable {
   /// part of the reserve.
   ///
   /// @param reserve bytes kept free, by the size of the disk
-  public Space.Disk disk(LongUnaryOperator reserve) throws IOException {
+  public DiskSpace.Disk disk(LongUnaryOperator reserve) throws IOException {
     return onDisk(() -> measure(reserve));
   }
 
-  private Space.Disk measure(LongUnaryOperator reserve) throws IOException {
+  private DiskSpace.Disk measure(LongUnaryOperator reserve) throws IOException {
     long total = files.getTotalSpace();
     boolean outOfSpace = store.outOfSpace();
     if (!ballast.release(files.getUsableSpace(), outOfSpace) && !outOfSpace) {
       ballast.fill(files.getUsableSpace(), reserve.applyAsLong(total));
     }
     long usable = outOfSpace ? 0 : files.getUsableSpace() + ballast.heldBytes();
-    return new Space.Disk(total, usable);
+    return new DiskSpace.Disk(total, usable);
   }
 
   /// Runs what writes a file here that the node can do without, unless the disk is given up.

@@ -19,8 +19,8 @@ final class DatabaseSettings {
   private static final long CACHE_BYTES = 32 * MIB;
   private static final long BLOCKS_BUFFER_BYTES = 16 * MIB;
   private static final long ROWS_BUFFER_BYTES = 4 * MIB;
-  private static final long LOG_BYTES_MAX = 64 * MIB;
-  private static final int OPEN_FILES_MAX = 512;
+  private static final long MAX_LOG_BYTES = 64 * MIB;
+  private static final int MAX_OPEN_FILES = 512;
 
   /// More than any chunk has.
   private static final long BULK_FILE_BYTES = 128 * MIB;
@@ -40,9 +40,9 @@ final class DatabaseSettings {
         // A power cut may leave a hole in the last record, with more behind it: none of that was
         // acknowledged. What damage further up cuts off, digests find, and others have it.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
-        .setMaxTotalWalSize(LOG_BYTES_MAX)
+        .setMaxTotalWalSize(MAX_LOG_BYTES)
         .setMaxBackgroundJobs(2)
-        .setMaxOpenFiles(OPEN_FILES_MAX)
+        .setMaxOpenFiles(MAX_OPEN_FILES)
         .setBytesPerSync(MIB)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setKeepLogFileNum(4)

@@ -55,7 +55,7 @@ public final class DiskCalls {
     Call call = new Call(result, round.get());
     waiting.add(call);
     var _ = result.whenComplete((value, failure) -> waiting.remove(call));
-    givenUp.ifPresent(why -> refuse(result, why));
+    givenUp.ifPresent(reason -> refuse(result, reason));
     try {
       return result.isDone() ? result : result.completeAsync(work, DEPUTIES);
     } catch (OutOfMemoryError e) { // or the disk would be blamed for a call that nobody has made
@@ -75,9 +75,9 @@ public final class DiskCalls {
   }
 
   /// Lets all callers go, and refuses those who come.
-  public void giveUp(String why) {
-    givenUp = Optional.of(why);
-    waiting.forEach(call -> refuse(call.result(), why));
+  public void giveUp(String reason) {
+    givenUp = Optional.of(reason);
+    waiting.forEach(call -> refuse(call.result(), reason));
   }
 
   /// Why it was given up, if it was.
@@ -85,7 +85,7 @@ public final class DiskCalls {
     return givenUp;
   }
 
-  private static void refuse(CompletableFuture<?> call, String why) {
-    call.completeExceptionally(new ChunkRefusedException(ErrorCode.NOT_SERVING, why));
+  private static void refuse(CompletableFuture<?> call, String reason) {
+    call.completeExceptionally(new ChunkRefusedException(ErrorCode.NOT_SERVING, reason));
   }
 }

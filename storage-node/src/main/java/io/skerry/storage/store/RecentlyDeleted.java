@@ -7,12 +7,12 @@ import java.util.LinkedHashSet;
 /// The chunks that were deleted last. A writer whose capability outlives its session must not bring
 /// one of them back, for nobody would ever delete it again.
 final class RecentlyDeleted {
-  private static final int KEPT_MAX = 65_536;
+  private static final int MAX_KEPT = 65_536;
 
   private final LinkedHashSet<ChunkKey> keys = new LinkedHashSet<>();
 
   synchronized void add(ChunkKey key) {
-    if (keys.add(key) && keys.size() > KEPT_MAX) {
+    if (keys.add(key) && keys.size() > MAX_KEPT) {
       Iterator<ChunkKey> oldest = keys.iterator();
       oldest.next();
       oldest.remove();

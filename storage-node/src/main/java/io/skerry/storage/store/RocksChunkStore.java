@@ -1,14 +1,14 @@
 package io.skerry.storage.store;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
+import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.DiskStore;
-import io.skerry.storage.chunk.Holdings;
-import io.skerry.storage.chunk.SealedRun;
+import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.transport.marshal.ArrayPool;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
 /// The chunks of one data directory.
 public final class RocksChunkStore implements DiskStore {
   /// Sealed bytes up to which a chunk goes through the write-ahead log.
-  static final int SMALL_SEALED_BYTES_MAX = 256 * 1024;
+  static final int MAX_SMALL_ENCRYPTED_BYTES = 256 * 1024;
 
   /// A busy disk may let everybody wait for some seconds.
-  private static final long SILENT_SECONDS_MAX = 10;
+  private static final long MAX_SILENT_SECONDS = 10;
 
-  private static final long IDLE_RUNS_BYTES_MAX = 4 << 20;
+  private static final long MAX_IDLE_RUNS_BYTES = 4 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(RocksChunkStore.class);
 
@@ -45,29 +45,29 @@ public final class RocksChunkStore implements DiskStore {
   private static final byte[] DAMAGED = {0};
 
   /// Memory for reads goes by the threads at work, however many disks there are.
-  private static final ArrayPool RUNS = new ArrayPool(IDLE_RUNS_BYTES_MAX);
+  private static final ArrayPool RUNS = new ArrayPool(MAX_IDLE_RUNS_BYTES);
 
   private final ChunkDatabase database;
   private final ChunkTotals totals = new ChunkTotals();
-  private final ChunkCount count;
+  private final ChunkTotalsLoader count;
   private final CommitLoop commits;
-  private final DropLoop drops;
-  private final RoomMaker room;
+  private final BulkFileDeleter drops;
+  private final SpaceReclaimer room;
   private final Path temporary;
   private final Clock clock;
   private final Set<ChunkKey> underWay = ConcurrentHashMap.newKeySet();
   private final RecentlyDeleted deleted = new RecentlyDeleted();
   private final AtomicLong fileNumber = new AtomicLong();
-  private volatile Consumer<ChunkKey> doubted = key -> {};
+  private volatile Consumer<ChunkKey> suspect = key -> {};
 
   RocksChunkStore(ChunkDatabase database, Path files, Path temporary, Clock clock) {
     this.database = database;
     this.temporary = temporary;
     this.clock = clock;
     this.commits = new CommitLoop(database, totals);
-    this.drops = new DropLoop(database, commits);
-    this.room = new RoomMaker(database, files);
-    this.count = new ChunkCount(database, totals);
+    this.drops = new BulkFileDeleter(database, commits);
+    this.room = new SpaceReclaimer(database, files);
+    this.count = new ChunkTotalsLoader(database, totals);
     count.start();
   }
 
@@ -131,26 +131,26 @@ public final class RocksChunkStore implements DiskStore {
   }
 
   @Override
-  public SealedRun read(ChunkRecord chunk, int firstBlock, int blocks) {
-    int total = SealedLayout.blocks(chunk.length(), chunk.blockBytes());
+  public EncryptedRun read(ChunkRecord chunk, int firstBlock, int blocks) {
+    int total = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
     if (firstBlock < 0 || blocks < 0 || firstBlock > total - blocks) {
       throw new ChunkRefusedException(
           ErrorCode.INVALID_ARGUMENT, chunk.key() + " has " + total + " blocks");
     }
-    int sealedBytes = sealedBytes(chunk, firstBlock, blocks);
-    byte[] bytes = RUNS.take(BlockValue.HEADER_BYTES + sealedBytes);
+    int encryptedBytes = encryptedBytes(chunk, firstBlock, blocks);
+    byte[] bytes = RUNS.take(BlockValue.HEADER_BYTES + encryptedBytes);
     return new RunReader(database, chunk, bytes).read(firstBlock, blocks);
   }
 
   @Override
-  public void release(SealedRun run) {
+  public void release(EncryptedRun run) {
     RUNS.giveBack(run.payload().array());
   }
 
-  private static int sealedBytes(ChunkRecord chunk, int firstBlock, int blocks) {
+  private static int encryptedBytes(ChunkRecord chunk, int firstBlock, int blocks) {
     long from = (long) firstBlock * chunk.blockBytes();
     long to = Math.min(chunk.length(), from + (long) blocks * chunk.blockBytes());
-    return (int) (to - from) + blocks * SealedLayout.TAG_BYTES;
+    return (int) (to - from) + blocks * BlockLayout.TAG_BYTES;
   }
 
   @Override
@@ -216,15 +216,15 @@ public final class RocksChunkStore implements DiskStore {
   /// One by one: after each new range, the next read would sort all ranges in memory again.
   private static void dropSmall(ChunkDatabase.Handles handles, WriteBatch batch, ChunkRecord chunk)
       throws RocksDBException {
-    int blocks = chunk.bulk() ? 0 : SealedLayout.blocks(chunk.length(), chunk.blockBytes());
+    int blocks = chunk.bulk() ? 0 : BlockLayout.blocks(chunk.length(), chunk.blockBytes());
     for (int block = 0; block < blocks; block++) {
       batch.delete(handles.blocks(), ChunkKeys.block(chunk.key(), block));
     }
   }
 
   @Override
-  public <T> T look(Function<Holdings, T> question) {
-    return RocksHoldings.look(database, totals, question);
+  public <T> T look(Function<ChunkInventory, T> question) {
+    return RocksInventory.look(database, totals, question);
   }
 
   @Override
@@ -240,12 +240,12 @@ public final class RocksChunkStore implements DiskStore {
 
   @Override
   public void tellDoubts(Consumer<ChunkKey> listener) {
-    doubted = listener;
+    suspect = listener;
   }
 
   /// RocksDB takes no file without reading the first block of the one behind it.
   void doubtBulkBehind(ChunkKey refused) {
-    database.readList(handles -> ChunkList.bulkBehind(handles, refused)).ifPresent(doubted);
+    database.readList(handles -> ChunkList.bulkBehind(handles, refused)).ifPresent(suspect);
   }
 
   /// To be called while there is no room for new chunks: frees what deleted ones still hold, in the
@@ -267,7 +267,7 @@ public final class RocksChunkStore implements DiskStore {
   /// That the disk hangs, if so: somebody waits for it, and it has not answered for a while.
   public Optional<String> silence() {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(database.silentNanos());
-    return seconds < SILENT_SECONDS_MAX || calls().givenUp().isPresent()
+    return seconds < MAX_SILENT_SECONDS || calls().givenUp().isPresent()
         ? Optional.empty()
         : Optional.of("the disk has not answered for " + seconds + " s");
   }
@@ -357,8 +357,8 @@ public final class RocksChunkStore implements DiskStore {
     underWay.remove(key);
   }
 
-  void leftBehind(ChunkRefusedException why) {
-    log.atWarn().addKeyValue("why", why.getMessage()).log("temporary-file-left");
+  void leftBehind(ChunkRefusedException reason) {
+    log.atWarn().addKeyValue("why", reason.getMessage()).log("temporary-file-left");
   }
 
   @Override

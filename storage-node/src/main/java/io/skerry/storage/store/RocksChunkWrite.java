@@ -5,7 +5,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.storage.chunk.EncryptedBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +33,12 @@ final class RocksChunkWrite implements ChunkWrite {
   }
 
   @Override
-  public void append(SealedBlock block) {
+  public void append(EncryptedBlock block) {
     if (sealing || released) {
       throw new IllegalStateException(key + " takes no more blocks");
     }
     smallBytes += block.bytes().remaining();
-    if (bulk.isEmpty() && smallBytes <= RocksChunkStore.SMALL_SEALED_BYTES_MAX) {
+    if (bulk.isEmpty() && smallBytes <= RocksChunkStore.MAX_SMALL_ENCRYPTED_BYTES) {
       small.add(BlockValue.encode(block));
       return;
     }
@@ -58,7 +58,7 @@ final class RocksChunkWrite implements ChunkWrite {
   }
 
   @Override
-  public CompletableFuture<ChunkRecord> seal(int length, int checksum) {
+  public CompletableFuture<ChunkRecord> encrypt(int length, int checksum) {
     if (sealing || released) {
       throw new IllegalStateException(key + " is sealed");
     }

@@ -1,11 +1,11 @@
 package io.skerry.storage.store;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.SealedRun;
+import io.skerry.storage.chunk.EncryptedRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,11 +38,11 @@ final class RunReader {
   }
 
   /// @throws ChunkRefusedException CHECKSUM_MISMATCH if a block is not what was written
-  SealedRun read(int firstBlock, int blocks) {
+  EncryptedRun read(int firstBlock, int blocks) {
     return database.readBlock(handles -> read(handles, firstBlock, blocks));
   }
 
-  private SealedRun read(ChunkDatabase.Handles handles, int firstBlock, int blocks)
+  private EncryptedRun read(ChunkDatabase.Handles handles, int firstBlock, int blocks)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
       options.setFillCache(false);
@@ -51,7 +51,8 @@ final class RunReader {
       }
     }
     ByteBuffer payload = ByteBuffer.wrap(bytes, BlockValue.HEADER_BYTES, at);
-    return new SealedRun(firstBlock, checksums, at < uncompressed ? lengths : List.of(), payload);
+    return new EncryptedRun(
+        firstBlock, checksums, at < uncompressed ? lengths : List.of(), payload);
   }
 
   private void next(ChunkDatabase.Handles handles, int block, ReadOptions options)
@@ -66,13 +67,13 @@ final class RunReader {
     }
     checksums.add(verified(block, ByteBuffer.wrap(bytes, at, length)));
     System.arraycopy(overwritten, 0, bytes, at, overwritten.length);
-    int sealed = length - BlockValue.HEADER_BYTES;
-    lengths.add(sealed);
-    at += sealed;
+    int encrypted = length - BlockValue.HEADER_BYTES;
+    lengths.add(encrypted);
+    at += encrypted;
   }
 
   private int verified(int block, ByteBuffer value) {
-    int plain = SealedLayout.plainBytes(chunk.length(), chunk.blockBytes(), block);
+    int plain = BlockLayout.plainBytes(chunk.length(), chunk.blockBytes(), block);
     try {
       int checksum = BlockValue.checksum(value, plain);
       if (checksum == Checksums.of(value)) {

@@ -4,17 +4,17 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.storage.chunk.ChunkAssembly;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.FetchOrder;
-import io.skerry.storage.chunk.SealedBlock;
-import io.skerry.storage.chunk.Verification;
+import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.IncomingChunkValidator;
+import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.scrub.DamagedCopies;
-import io.skerry.storage.traffic.StallWatch;
+import io.skerry.storage.scrub.CorruptReplicas;
+import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
@@ -35,16 +35,16 @@ public final class ChunkFetcher {
   private static final Logger log = LoggerFactory.getLogger(ChunkFetcher.class);
 
   /// Each holds a fragment in memory, and a stream from each of its sources.
-  private static final int REBUILDS_MAX = 2;
+  private static final int MAX_REBUILDS = 2;
 
   private final ChunkStore store;
   private final PeerChannels channels;
   private final TrafficCounters counters;
-  private final DamagedCopies damaged;
-  private final StallWatch stalls;
-  private final FragmentMaker maker;
-  private final SourceDistances distances = new SourceDistances();
-  private final Semaphore rebuilds = new Semaphore(REBUILDS_MAX, true);
+  private final CorruptReplicas damaged;
+  private final StalledStreamMonitor stalls;
+  private final ShardRebuilder maker;
+  private final SourceLatencies distances = new SourceLatencies();
+  private final Semaphore rebuilds = new Semaphore(MAX_REBUILDS, true);
 
   /// @param lineNanos how much of the time that it took was the distance of its source
   public record Fetched(ChunkRecord chunk, long lineNanos) {}
@@ -54,28 +54,28 @@ public final class ChunkFetcher {
       ChunkStore store,
       PeerChannels channels,
       TrafficCounters counters,
-      DamagedCopies damaged,
-      StallWatch stalls) {
+      CorruptReplicas damaged,
+      StalledStreamMonitor stalls) {
     this.damaged = damaged;
     this.stalls = stalls;
     this.store = store;
     this.channels = channels;
     this.counters = counters;
-    this.maker = new FragmentMaker(channels, stalls);
+    this.maker = new ShardRebuilder(channels, stalls);
   }
 
   /// The chunk, durable on this node.
   ///
   /// @throws ChunkRefusedException if no source delivers it
-  public Fetched fetch(FetchOrder given) {
-    FetchOrder order = holdsOther(given) ? given.replacing() : given;
+  public Fetched fetch(ReplicationTask given) {
+    ReplicationTask order = holdsOther(given) ? given.replacing() : given;
     Optional<ChunkRecord> good = order.replace() ? undamaged(order) : present(order);
     if (good.isPresent()) {
       return new Fetched(good.get(), 0);
     }
     List<String> reasons = new ArrayList<>();
-    for (FetchOrder.Source source :
-        channels.silent().last(order.sources(), FetchOrder.Source::name)) {
+    for (ReplicationTask.Source source :
+        channels.silent().last(order.sources(), ReplicationTask.Source::name)) {
       try {
         if (order.replace() && occupied(order)) {
           makeRoom(order, source);
@@ -100,11 +100,11 @@ public final class ChunkFetcher {
 
   /// Whether what is here is not what was committed: a writer may send each member other bytes.
   /// Nobody else would ever tell, since what a node owes is not compared.
-  private boolean holdsOther(FetchOrder order) {
+  private boolean holdsOther(ReplicationTask order) {
     return holds(order, chunk -> !chunk.same(order.length(), order.checksum()));
   }
 
-  private Optional<ChunkRecord> present(FetchOrder order) {
+  private Optional<ChunkRecord> present(ReplicationTask order) {
     Optional<ChunkRecord> present =
         store.find(order.key()).filter(chunk -> chunk.same(order.length(), order.checksum()));
     if (present.isPresent() && damaged.known(order.key())) {
@@ -116,14 +116,14 @@ public final class ChunkFetcher {
   }
 
   /// The own copy, if it is what the order describes to the last byte.
-  private Optional<ChunkRecord> undamaged(FetchOrder order) {
+  private Optional<ChunkRecord> undamaged(ReplicationTask order) {
     if (damaged.known(order.key())) {
       return Optional.empty();
     }
     try {
       Optional<ChunkRecord> present =
           store.find(order.key()).filter(it -> it.same(order.length(), order.checksum()));
-      present.ifPresent(chunk -> Verification.verify(store, chunk));
+      present.ifPresent(chunk -> ChunkVerification.verify(store, chunk));
       return present;
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
@@ -135,12 +135,12 @@ public final class ChunkFetcher {
   }
 
   /// Whether anything is stored under the order's key, good or not.
-  public boolean occupied(FetchOrder order) {
+  public boolean occupied(ReplicationTask order) {
     return holds(order, chunk -> true);
   }
 
   /// True, too, if what is here cannot be read.
-  private boolean holds(FetchOrder order, Predicate<ChunkRecord> such) {
+  private boolean holds(ReplicationTask order, Predicate<ChunkRecord> such) {
     try {
       return store.find(order.key()).filter(such).isPresent();
     } catch (ChunkRefusedException e) {
@@ -151,7 +151,7 @@ public final class ChunkFetcher {
     }
   }
 
-  private ChunkRecord rebuilt(FetchOrder order, FetchOrder.Rebuild from) {
+  private ChunkRecord rebuilt(ReplicationTask order, ReplicationTask.Rebuild from) {
     try {
       rebuilds.acquire(); // those before it have deadlines
     } catch (InterruptedException e) {
@@ -167,13 +167,13 @@ public final class ChunkFetcher {
 
   /// Stores a fragment that was made of others. Another copy here goes first: a good one is in
   /// memory.
-  private ChunkRecord made(FetchOrder order, FragmentMaker.Made fragment) {
+  private ChunkRecord made(ReplicationTask order, ShardRebuilder.Made shard) {
     if (order.replace() && occupied(order)) {
-      drop(order, "other fragments", fragment.blocks().size());
+      drop(order, "other fragments", shard.blocks().size());
     }
-    try (ChunkWrite write = store.restore(order.key(), fragment.blockBytes(), order.epoch())) {
-      fragment.blocks().forEach(write::append);
-      ChunkRecord chunk = write.seal(order.length(), order.checksum()).join();
+    try (ChunkWrite write = store.restore(order.key(), shard.blockBytes(), order.epoch())) {
+      shard.blocks().forEach(write::append);
+      ChunkRecord chunk = write.encrypt(order.length(), order.checksum()).join();
       counters.chunksFetched().increment();
       return chunk;
     } catch (CompletionException e) {
@@ -182,11 +182,11 @@ public final class ChunkFetcher {
   }
 
   /// Deletes what is here of the chunk, but not before the source has shown all of a good copy.
-  private void makeRoom(FetchOrder order, FetchOrder.Source source) {
+  private void makeRoom(ReplicationTask order, ReplicationTask.Source source) {
     drop(order, source.name(), from(source, order, frames -> shown(order, frames)));
   }
 
-  private void drop(FetchOrder order, String source, int blocks) {
+  private void drop(ReplicationTask order, String source, int blocks) {
     log.atWarn()
         .addKeyValue("chunk", order.key())
         .addKeyValue("source", source)
@@ -203,9 +203,9 @@ public final class ChunkFetcher {
   ///
   /// @return its blocks
   /// @throws ChunkRefusedException if it is not what the order describes
-  private static int shown(FetchOrder order, Iterator<BulkMessage<ReadFrame>> frames) {
+  private static int shown(ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
     BulkMessage<ReadFrame> frame = first(order, frames);
-    ChunkAssembly assembly = new ChunkAssembly(frame.envelope().getBlockBytes());
+    IncomingChunkValidator assembly = new IncomingChunkValidator(frame.envelope().getBlockBytes());
     int blocks = accepted(assembly, frame).size();
     while (frames.hasNext()) {
       blocks += accepted(assembly, frames.next()).size();
@@ -215,8 +215,8 @@ public final class ChunkFetcher {
   }
 
   private <T> T from(
-      FetchOrder.Source source,
-      FetchOrder order,
+      ReplicationTask.Source source,
+      ReplicationTask order,
       Function<Iterator<BulkMessage<ReadFrame>>, T> use) {
     long asked = System.nanoTime();
     try (SourceFrames frames = SourceFrames.open(order, source, channels, stalls)) {
@@ -229,7 +229,7 @@ public final class ChunkFetcher {
 
   /// The first frame, which describes the chunk.
   private static BulkMessage<ReadFrame> first(
-      FetchOrder order, Iterator<BulkMessage<ReadFrame>> frames) {
+      ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
     if (!frames.hasNext()) {
       throw different(order, "no frame");
     }
@@ -241,35 +241,36 @@ public final class ChunkFetcher {
     return begin;
   }
 
-  private ChunkRecord store(FetchOrder order, Iterator<BulkMessage<ReadFrame>> frames) {
+  private ChunkRecord store(ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
     BulkMessage<ReadFrame> begin = first(order, frames);
     ReadFrame first = begin.envelope();
-    ChunkAssembly assembly = new ChunkAssembly(first.getBlockBytes());
+    IncomingChunkValidator assembly = new IncomingChunkValidator(first.getBlockBytes());
     try (ChunkWrite write = store.restore(order.key(), first.getBlockBytes(), order.epoch())) {
       append(assembly, write, begin);
       while (frames.hasNext()) {
         append(assembly, write, frames.next());
       }
       assembly.finish(order.length(), order.checksum());
-      return write.seal(order.length(), order.checksum()).join();
+      return write.encrypt(order.length(), order.checksum()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ChunkRefusedException refusal ? refusal : e;
     }
   }
 
   private static void append(
-      ChunkAssembly assembly, ChunkWrite write, BulkMessage<ReadFrame> frame) {
+      IncomingChunkValidator assembly, ChunkWrite write, BulkMessage<ReadFrame> frame) {
     accepted(assembly, frame).forEach(write::append);
     frame.run().ifPresent(BulkMethods::release);
   }
 
-  private static List<SealedBlock> accepted(ChunkAssembly assembly, BulkMessage<ReadFrame> frame) {
+  private static List<EncryptedBlock> accepted(
+      IncomingChunkValidator assembly, BulkMessage<ReadFrame> frame) {
     return frame.payloadBytes() == 0
         ? List.of() // an empty chunk has one frame without blocks
         : assembly.accept(ChunkMessages.run(frame.run().orElseThrow()));
   }
 
-  static ChunkRefusedException different(FetchOrder order, String what) {
+  static ChunkRefusedException different(ReplicationTask order, String what) {
     return new ChunkRefusedException(
         ErrorCode.CHECKSUM_MISMATCH, "the source answered " + what + " for " + order.key());
   }

@@ -9,8 +9,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.net.Congestion;
-import io.skerry.transport.net.Dialling;
 import io.skerry.transport.net.Sockets;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
@@ -23,8 +23,8 @@ import javax.net.ssl.SSLException;
 /// The node's own connections to other servers, a bounded number, on one thread of their own: what
 /// callers make the node send and receive does not delay what the node has to say.
 public final class PeerChannels implements AutoCloseable {
-  private static final int CHANNELS_MAX = 64;
-  private static final int MESSAGE_BYTES_MAX = 4 << 20;
+  private static final int MAX_CHANNELS = 64;
+  private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
   /// For long lines. Each fetch may hold so much.
   static final int WINDOW_BYTES = 4 << 20;
@@ -33,7 +33,7 @@ public final class PeerChannels implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 30;
   private static final long STOP_SECONDS = 2;
 
-  private final SilentSources silent = new SilentSources(System::nanoTime);
+  private final UnresponsiveSources silent = new UnresponsiveSources(System::nanoTime);
   private final SslContext context;
   private final EventLoopGroup loop;
   private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
@@ -58,7 +58,7 @@ public final class PeerChannels implements AutoCloseable {
     return channel(address, ServerNames.ofRole(Role.METADATA));
   }
 
-  SilentSources silent() {
+  UnresponsiveSources silent() {
     return silent;
   }
 
@@ -71,7 +71,7 @@ public final class PeerChannels implements AutoCloseable {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff(); // the pause is the caller's; gRPC's own grows to minutes
     }
-    if (channels.size() > CHANNELS_MAX) {
+    if (channels.size() > MAX_CHANNELS) {
       Iterator<Link> oldest = channels.values().iterator();
       ManagedChannel dropped = oldest.next().channel();
       oldest.remove();
@@ -83,12 +83,12 @@ public final class PeerChannels implements AutoCloseable {
   private Link open(Peer peer) {
     Congestion congestion = new Congestion();
     NettyChannelBuilder channel =
-        Dialling.to(peer.address, peer.serverName)
+        ChannelResolver.to(peer.address, peer.serverName)
             .eventLoopGroup(loop)
             .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
             .sslContext(context)
-            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .flowControlWindow(WINDOW_BYTES)
             .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);

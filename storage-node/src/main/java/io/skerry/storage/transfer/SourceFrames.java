@@ -9,9 +9,9 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.FetchOrder;
+import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.traffic.StallWatch;
+import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import io.skerry.transport.security.ServerNames;
@@ -27,15 +27,15 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
 
   private final Context.CancellableContext context;
   private final WatchedFrames frames;
-  private final StallWatch stalls;
-  private final SilentSources silent;
+  private final StalledStreamMonitor stalls;
+  private final UnresponsiveSources silent;
   private final String source;
 
   private SourceFrames(
       Context.CancellableContext context,
       WatchedFrames frames,
-      StallWatch stalls,
-      SilentSources silent,
+      StalledStreamMonitor stalls,
+      UnresponsiveSources silent,
       String source) {
     this.context = context;
     this.frames = frames;
@@ -47,7 +47,10 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
 
   /// Asks the source; a connection that cannot be had shows with the first frame.
   static SourceFrames open(
-      FetchOrder order, FetchOrder.Source source, PeerChannels channels, StallWatch stalls) {
+      ReplicationTask order,
+      ReplicationTask.Source source,
+      PeerChannels channels,
+      StalledStreamMonitor stalls) {
     PeerChannels.Link link =
         channels.link(source.address(), ServerNames.ofNode(Role.STORAGE, source.name()));
     Context.CancellableContext context = Context.current().withCancellation();

@@ -2,7 +2,7 @@ package io.skerry.storage.transfer;
 
 import io.grpc.Context;
 import io.skerry.proto.rpc.ReadFrame;
-import io.skerry.storage.traffic.StallWatch;
+import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.net.Congestion;
 import java.util.Iterator;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /// What a source sends. Only the time counts in which it is waited for, not that of the own disk.
-final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StallWatch.Stream {
+final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledStreamMonitor.Stream {
   private final Iterator<BulkMessage<ReadFrame>> frames;
   private final Context.CancellableContext call;
   private final LongSupplier nanoClock;

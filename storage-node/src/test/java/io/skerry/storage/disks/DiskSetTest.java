@@ -11,10 +11,10 @@ import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.testing.SealedChunk;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ final class DiskSetTest {
   private static final int PG = 9;
   private static final int GROUP = 1;
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   private static ChunkKey key(int number) {
     return new ChunkKey(PG, ChunkId.of(77, GROUP, number));
@@ -51,7 +51,7 @@ final class DiskSetTest {
     return new DiskSet.Spec(
         "c1",
         "s1",
-        Stream.of(names).map(folder::resolve).toList(),
+        Stream.of(names).map(dir::resolve).toList(),
         capacityBytes,
         1,
         Integer.MAX_VALUE,
@@ -67,7 +67,7 @@ final class DiskSetTest {
       Files.createDirectories(directory);
     }
     DiskSet disks = DiskSet.open(spec, Clock.systemUTC());
-    await().atMost(Duration.ofMinutes(2)).until(() -> disks.store().look(Holdings::counted));
+    await().atMost(Duration.ofMinutes(2)).until(() -> disks.store().look(ChunkInventory::counted));
     return disks;
   }
 
@@ -107,7 +107,7 @@ final class DiskSetTest {
       Optional<ChunkId> next = Optional.of(key(5).chunk());
       while (next.isPresent()) {
         ChunkId from = next.get();
-        Holdings.Page page =
+        ChunkInventory.Page page =
             disks.store().look(held -> held.range(PG, GROUP, from, key(290).chunk(), 7));
         assertTrue(page.chunks().size() <= 7);
         page.chunks().forEach(chunk -> listed.add(chunk.key()));
@@ -190,7 +190,7 @@ final class DiskSetTest {
       large.storeIn(one.store(), key(1));
       large.storeIn(other.store(), key(1));
     }
-    try (Stream<Path> files = Files.list(folder.resolve(rotten).resolve("chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve(rotten).resolve("chunks"))) {
       Path table = files.max(Comparator.comparingLong(it -> it.toFile().length())).orElseThrow();
       byte[] bytes = Files.readAllBytes(table);
       bytes[bytes.length / 2] ^= 1;
@@ -206,12 +206,12 @@ final class DiskSetTest {
     try (DiskSet disks = open("broken", "good")) {
       disks.raise(5);
     }
-    Files.delete(folder.resolve("broken/chunks/CURRENT"));
+    Files.delete(dir.resolve("broken/chunks/CURRENT"));
     try (DiskSet disks = DiskSet.open(spec(0, "broken", "unmounted", "good"), Clock.systemUTC())) {
       assertEquals(5, disks.newest());
       assertTrue(disks.lost().get(0).contains("broken has lost its chunk store"));
       assertTrue(disks.lost().get(1).contains("unmounted is not there"));
-      assertFalse(Files.exists(folder.resolve("unmounted")));
+      assertFalse(Files.exists(dir.resolve("unmounted")));
       store(disks, 1, 10);
     }
     assertThrows(
@@ -221,7 +221,7 @@ final class DiskSetTest {
 
   @Test
   void oneDiskOfAnotherFormatStopsTheStartBeforeAnyDiskIsModified() throws Exception {
-    Path disk = Files.createDirectory(folder.resolve("b"));
+    Path disk = Files.createDirectory(dir.resolve("b"));
     for (int version : new int[] {1, 3}) {
       String identity =
           "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
@@ -229,8 +229,8 @@ final class DiskSetTest {
       var refusal = assertThrows(StartRefusedException.class, () -> open("a", "b"));
       assertEquals(FormatLevel.incompatibleData("data directory " + disk), refusal.getMessage());
       assertEquals(identity, Files.readString(file));
-      try (Stream<Path> all = Files.walk(folder)) {
-        assertEquals(List.of(folder, folder.resolve("a"), disk, file), all.sorted().toList());
+      try (Stream<Path> all = Files.walk(dir)) {
+        assertEquals(List.of(dir, dir.resolve("a"), disk, file), all.sorted().toList());
       }
     }
   }

@@ -17,7 +17,7 @@ final class GroupLoopTest {
     for (int beat = 0; beat < 10; beat++) {
       millis =
           GroupLoop.busyMillis(
-              millis, FetchLane.WAITING_MAX, (int) (fetchesPerSecond * millis / 1_000));
+              millis, FetchQueue.MAX_WAITING, (int) (fetchesPerSecond * millis / 1_000));
     }
     return millis;
   }

@@ -11,8 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
-import io.skerry.daemon.heartbeat.KeptServers;
 import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.ChunkGrant;
@@ -29,9 +29,9 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
-import io.skerry.storage.chunk.IncarnationMemory;
+import io.skerry.storage.chunk.DiskSpace;
+import io.skerry.storage.chunk.IncarnationStore;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.Space;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.StorageMembership;
@@ -90,18 +90,18 @@ final class MembershipTest {
     return resource;
   }
 
-  private NodeFolder folder(String name) throws Exception {
+  private NodeFolder dir(String name) throws Exception {
     return NodeFolder.create(directory.resolve(name), authority, name, List.of(metadata.address()));
   }
 
-  private StorageServer run(NodeFolder folder) throws Exception {
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(folder.config())));
+  private StorageServer run(NodeFolder dir) throws Exception {
+    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir.config())));
     server.awaitReady();
     return server;
   }
 
-  private ChunkCaller alice(NodeFolder folder) throws Exception {
-    return kept(new ChunkCaller(folder, authority.issue(Role.USER, "alice")));
+  private ChunkCaller alice(NodeFolder dir) throws Exception {
+    return kept(new ChunkCaller(dir, authority.issue(Role.USER, "alice")));
   }
 
   private static ChunkId chunk(long counter) {
@@ -137,7 +137,7 @@ final class MembershipTest {
   @Test
   void theNodeStopsServingAtHalfItsLeaseAndComesBack() throws Exception {
     metadata.lease(4_000);
-    NodeFolder s1 = folder("s1");
+    NodeFolder s1 = dir("s1");
     run(s1);
     ChunkCaller alice = alice(s1);
     SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
@@ -166,23 +166,23 @@ final class MembershipTest {
   void aNodeWhoseDiskHasFailedSaysGoodbyeAndIsSilentThen() throws Exception {
     AtomicBoolean failed = new AtomicBoolean();
     MutualTls tls = authority.issue(Role.STORAGE, "s1");
-    Path folder = Files.createDirectories(directory.resolve("s1"));
-    IncarnationMemory incarnations =
-        kept(DataDirectory.open(folder.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
+    Path dir = Files.createDirectories(directory.resolve("s1"));
+    IncarnationStore incarnations =
+        kept(DataDirectory.open(dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
     PeerChannels channels = kept(new PeerChannels(tls, "leaders"));
     HeartbeatClient heartbeats =
         kept(
             new HeartbeatClient(
                 new HeartbeatSource(
                     new NodeProfile("skerry-test", Role.STORAGE, "s1", "a", "r1", "127.0.0.1:1"),
-                    new CertificateRenewal(tls, folder.resolve("unused"), Clock.systemUTC()),
+                    new CertificateRenewal(tls, dir.resolve("unused"), Clock.systemUTC()),
                     Clock.systemUTC()),
-                new KeptServers(List.of(metadata.address()), folder),
+                new PersistedServerList(List.of(metadata.address()), dir),
                 channels::metadataChannel,
                 new StorageMembership(
                     channels,
                     incarnations,
-                    () -> new DiskReport(new Space(1, 1), List.of(), ""),
+                    () -> new DiskReport(new DiskSpace(1, 1), List.of(), ""),
                     failed::get)));
     heartbeats.start();
     assertTimeoutPreemptively(SOON, heartbeats::awaitRegistration);
@@ -208,7 +208,7 @@ final class MembershipTest {
 
   @Test
   void anInstructedDeleteIsDoneAndReported() throws Exception {
-    NodeFolder s1 = folder("s1");
+    NodeFolder s1 = dir("s1");
     run(s1);
     ChunkCaller alice = alice(s1);
     alice.write(
@@ -228,8 +228,8 @@ final class MembershipTest {
 
   @Test
   void anInstructedFetchCopiesTheChunkAndReportsAReceipt() throws Exception {
-    NodeFolder s1 = folder("s1");
-    NodeFolder s2 = folder("s2");
+    NodeFolder s1 = dir("s1");
+    NodeFolder s2 = dir("s2");
     run(s1);
     run(s2);
     for (int length : new int[] {0, 1000, 50 * BLOCK + 3}) {
@@ -245,8 +245,8 @@ final class MembershipTest {
 
   @Test
   void whatAWriterHasSentInsteadOfTheCommittedChunkIsReplaced() throws Exception {
-    NodeFolder s1 = folder("s1");
-    NodeFolder s2 = folder("s2");
+    NodeFolder s1 = dir("s1");
+    NodeFolder s2 = dir("s2");
     run(s1);
     run(s2);
     SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
@@ -261,8 +261,8 @@ final class MembershipTest {
 
   @Test
   void aFetchThatDoesNotDeliverWhatItSaysIsReportedAsFailed() throws Exception {
-    NodeFolder s1 = folder("s1");
-    NodeFolder s2 = folder("s2");
+    NodeFolder s1 = dir("s1");
+    NodeFolder s2 = dir("s2");
     run(s1);
     run(s2);
     SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
@@ -275,9 +275,9 @@ final class MembershipTest {
     assertEquals(of(ErrorCode.CHUNK_NOT_FOUND), refusal(() -> alice(s2, chunk(1))));
   }
 
-  private void alice(NodeFolder folder, ChunkId id) {
+  private void alice(NodeFolder dir, ChunkId id) {
     try {
-      alice(folder).read(alices(folder.name(), id, ChunkOperation.READ), 0, 0);
+      alice(dir).read(alices(dir.name(), id, ChunkOperation.READ), 0, 0);
     } catch (StatusRuntimeException e) {
       throw e;
     } catch (Exception e) {
@@ -337,7 +337,7 @@ final class MembershipTest {
 
   @Test
   void aLeaderOfAnOlderIncarnationIsNotFollowed() throws Exception {
-    NodeFolder s1 = folder("s1");
+    NodeFolder s1 = dir("s1");
     metadata.lease(2_000);
     run(s1);
     ChunkCaller alice = alice(s1);
@@ -351,14 +351,14 @@ final class MembershipTest {
   @Test
   void aClusterThatWillNeverTakeTheNodeEndsItsStart() throws Exception {
     metadata.refuse(ErrorCode.CLOCK_SKEW);
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(folder("s1").config())));
+    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir("s1").config())));
     StartRefusedException refusal = assertThrows(StartRefusedException.class, server::awaitReady);
     assertEquals("the cluster refuses this node: as the test wants it", refusal.getMessage());
   }
 
   @Test
   void aTakenPortIsNamed() throws Exception {
-    NodeFolder s1 = folder("s1");
+    NodeFolder s1 = dir("s1");
     try (ServerSocket taken = new ServerSocket()) {
       taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), s1.port()));
       assertStartRefused("cannot listen on 127.0.0.1:" + s1.port(), s1);
@@ -368,37 +368,37 @@ final class MembershipTest {
   @Test
   void unusableCertificatesAreNamed() throws Exception {
     List<String> servers = List.of(metadata.address());
-    Path folder = directory.resolve("x");
+    Path dir = directory.resolve("x");
     assertStartRefused(
         "expired at",
         NodeFolder.create(
-            folder,
+            dir,
             authority,
             authority.issue(Role.STORAGE, "s1", Instant.now().minusSeconds(60)),
             "s1",
             servers));
     assertStartRefused(
         "is of skerry://skerry-test/user/s1, not of skerry://skerry-test/storage/s1",
-        NodeFolder.create(folder, authority, authority.issue(Role.USER, "s1"), "s1", servers));
+        NodeFolder.create(dir, authority, authority.issue(Role.USER, "s1"), "s1", servers));
     assertStartRefused(
         "is of skerry://skerry-test/storage/s2, not of skerry://skerry-test/storage/s1",
-        NodeFolder.create(folder, authority, authority.issue(Role.STORAGE, "s2"), "s1", servers));
+        NodeFolder.create(dir, authority, authority.issue(Role.STORAGE, "s2"), "s1", servers));
   }
 
   @Test
   void dataOfAnotherClusterIsRefused() throws Exception {
-    NodeFolder s1 = folder("s1");
+    NodeFolder s1 = dir("s1");
     run(s1).close();
     TestAuthority other = new TestAuthority("skerry-other");
     NodeFolder again = NodeFolder.create(s1.directory(), other, "s1", List.of("127.0.0.1:1"));
     assertStartRefused("belongs to node s1 of cluster skerry-test", again);
   }
 
-  private static void assertStartRefused(String part, NodeFolder folder) {
+  private static void assertStartRefused(String part, NodeFolder dir) {
     StartRefusedException refusal =
         assertThrows(
             StartRefusedException.class,
-            () -> StorageServer.start(StorageConfig.read(folder.config())));
+            () -> StorageServer.start(StorageConfig.read(dir.config())));
     String message = String.valueOf(refusal.getMessage());
     assertTrue(message.contains(part), message);
     assertEquals(1, message.lines().count(), message);
@@ -407,7 +407,7 @@ final class MembershipTest {
   @Test
   void aPreReleaseLeaderEndsTheStart() throws Exception {
     metadata.formatLevel(0);
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(folder("s1").config())));
+    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir("s1").config())));
     StartRefusedException refusal = assertThrows(StartRefusedException.class, server::awaitReady);
     assertTrue(refusal.toString().contains("pre-release build"), refusal::toString);
   }

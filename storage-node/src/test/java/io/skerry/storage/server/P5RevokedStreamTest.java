@@ -39,10 +39,9 @@ final class P5RevokedStreamTest {
     TestAuthority authority = new TestAuthority("skerry-test");
     SealedChunk chunk = SealedChunk.random(1, 400 * BLOCK, BLOCK);
     try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder folder =
-          NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-      try (StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
-          ChunkCaller alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"))) {
+      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+      try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
+          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"))) {
         server.awaitReady();
         alice.write(capability(metadata, 1, ChunkOperation.WRITE), chunk);
         PresentedCapability read = capability(metadata, 1, ChunkOperation.READ);
@@ -70,11 +69,10 @@ final class P5RevokedStreamTest {
       throws Exception {
     TestAuthority authority = new TestAuthority("skerry-test");
     try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder folder =
-          NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-      try (StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
-          ChunkCaller alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"));
-          ChunkCaller worker = new ChunkCaller(folder, authority.issue(Role.WORKER, "w1"))) {
+      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+      try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
+          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
+          ChunkCaller worker = new ChunkCaller(dir, authority.issue(Role.WORKER, "w1"))) {
         server.awaitReady();
         alice.write(
             capability(metadata, 1, ChunkOperation.WRITE),
@@ -102,10 +100,9 @@ final class P5RevokedStreamTest {
     TestAuthority authority = new TestAuthority("skerry-test");
     SealedChunk chunk = SealedChunk.random(1, 8 * BLOCK, BLOCK);
     try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder folder =
-          NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-      try (StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
-          ChunkCaller alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"))) {
+      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+      try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
+          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"))) {
         server.awaitReady();
         var slow = alice.begin(capability(metadata, 2, ChunkOperation.WRITE), chunk);
         var endless = alice.begin(capability(metadata, 3, ChunkOperation.WRITE), chunk);

@@ -50,15 +50,15 @@ final class P7DamagedStoreTest {
 
   @TempDir private Path directory;
   private MembershipDouble metadata;
-  private NodeFolder folder;
+  private NodeFolder dir;
   private ChunkCaller alice;
 
   @BeforeEach
   void start() throws Exception {
     TestAuthority authority = new TestAuthority("skerry-test");
     metadata = new MembershipDouble(authority);
-    folder = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-    alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"));
+    dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+    alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
   }
 
   @AfterEach
@@ -141,7 +141,7 @@ final class P7DamagedStoreTest {
   }
 
   private StorageServer run() throws Exception {
-    StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
+    StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
     server.awaitReady();
     return server;
   }

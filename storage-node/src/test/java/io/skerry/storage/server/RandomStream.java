@@ -193,7 +193,7 @@ final class RandomStream {
                 method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)),
             new StreamObserver<>() {
               @Override
-              public void onNext(byte[] answer) {}
+              public void onNext(byte[] response) {}
 
               @Override
               public void onError(Throwable failure) {

@@ -51,10 +51,9 @@ final class RandomStreamsTest {
       throws Exception {
     TestAuthority authority = new TestAuthority("skerry-test");
     try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder folder =
-          NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-      try (StorageServer server = StorageServer.start(StorageConfig.read(folder.config()));
-          ChunkCaller alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"))) {
+      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+      try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
+          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"))) {
         server.awaitReady();
         ChunkId known = chunk(0);
         alice.write(

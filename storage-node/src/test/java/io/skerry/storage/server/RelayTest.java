@@ -96,12 +96,12 @@ final class RelayTest {
 
   /// What became of the chunk at each node.
   private Map<Integer, MemberAnswer> relay(ChunkId chunk, List<RelayTarget> onward) {
-    Map<Integer, MemberAnswer> answers = new TreeMap<>();
-    for (MemberAnswer answer :
+    Map<Integer, MemberAnswer> responses = new TreeMap<>();
+    for (MemberAnswer response :
         callers.get(0).relay(permit("s1", chunk, ChunkOperation.WRITE), onward, CHUNK)) {
-      answers.put(answer.getNode(), answer);
+      responses.put(response.getNode(), response);
     }
-    return answers;
+    return responses;
   }
 
   private void assertHolds(int index, ChunkId chunk) {
@@ -112,15 +112,15 @@ final class RelayTest {
   @Test
   void everyMemberGetsWhatIsSentOnceAndSignsForIt() {
     ChunkId chunk = newChunk();
-    Map<Integer, MemberAnswer> answers =
+    Map<Integer, MemberAnswer> responses =
         relay(chunk, List.of(target(nodes.get(1), chunk), target(nodes.get(2), chunk)));
-    assertEquals(3, answers.size());
+    assertEquals(3, responses.size());
     for (int i = 0; i < 3; i++) {
       int node = metadata.nodeId(nodes.get(i).name());
-      MemberAnswer answer = of(answers, node);
-      assertTrue(answer.hasReceipt(), answers.toString());
-      assertEquals(node, answer.getReceipt().getNode());
-      assertEquals(CHUNK.checksum(), answer.getReceipt().getChecksum());
+      MemberAnswer response = of(responses, node);
+      assertTrue(response.hasReceipt(), responses.toString());
+      assertEquals(node, response.getReceipt().getNode());
+      assertEquals(CHUNK.checksum(), response.getReceipt().getChecksum());
       assertHolds(i, chunk);
     }
   }
@@ -134,23 +134,23 @@ final class RelayTest {
     RelayTarget noPort =
         nobody.toBuilder().setAddress("localhost:" + Integer.MAX_VALUE).setNode(92).build();
     PresentedCapability ofAnother = permit("s3", chunk, ChunkOperation.WRITE);
-    Map<Integer, MemberAnswer> answers =
+    Map<Integer, MemberAnswer> responses =
         relay(chunk, List.of(nobody, nowhere, noPort, target(nodes.get(1), ofAnother)));
-    assertEquals(5, answers.size());
-    assertTrue(of(answers, metadata.nodeId("s1")).hasReceipt(), answers.toString());
+    assertEquals(5, responses.size());
+    assertTrue(of(responses, metadata.nodeId("s1")).hasReceipt(), responses.toString());
     assertHolds(0, chunk);
-    assertEquals(ErrorCode.UNAVAILABLE, failure(answers, 90));
-    assertEquals(ErrorCode.INVALID_ARGUMENT, failure(answers, 91));
-    assertEquals(ErrorCode.INVALID_ARGUMENT, failure(answers, 92));
-    assertEquals(ErrorCode.CAPABILITY_REFUSED, failure(answers, metadata.nodeId("s2")));
+    assertEquals(ErrorCode.UNAVAILABLE, failure(responses, 90));
+    assertEquals(ErrorCode.INVALID_ARGUMENT, failure(responses, 91));
+    assertEquals(ErrorCode.INVALID_ARGUMENT, failure(responses, 92));
+    assertEquals(ErrorCode.CAPABILITY_REFUSED, failure(responses, metadata.nodeId("s2")));
   }
 
-  private static ErrorCode failure(Map<Integer, MemberAnswer> answers, int node) {
-    return ErrorCode.ofNumber(of(answers, node).getFailure().getCode());
+  private static ErrorCode failure(Map<Integer, MemberAnswer> responses, int node) {
+    return ErrorCode.ofNumber(of(responses, node).getFailure().getCode());
   }
 
-  private static MemberAnswer of(Map<Integer, MemberAnswer> answers, int node) {
-    return answers.getOrDefault(node, MemberAnswer.getDefaultInstance());
+  private static MemberAnswer of(Map<Integer, MemberAnswer> responses, int node) {
+    return responses.getOrDefault(node, MemberAnswer.getDefaultInstance());
   }
 
   @Test

@@ -13,8 +13,8 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.Verification;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.Fillers;
 import io.skerry.storage.testing.ChunkCaller;
@@ -57,15 +57,15 @@ final class SigkillDurabilityTest {
   private final AtomicLong counter = new AtomicLong(1);
   private TestAuthority authority;
   private MembershipDouble metadata;
-  private NodeFolder folder;
+  private NodeFolder dir;
   private ChunkCaller alice;
 
   @BeforeEach
   void start() throws Exception {
     authority = new TestAuthority("skerry-test");
     metadata = new MembershipDouble(authority);
-    folder = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-    alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"));
+    dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+    alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
   }
 
   @AfterEach
@@ -80,8 +80,8 @@ final class SigkillDurabilityTest {
   void p1_acknowledgedChunksSurviveSigkill() throws Exception {
     Map<ChunkId, Integer> acknowledged = new ConcurrentHashMap<>();
     for (int round = 0; round < 2; round++) {
-      try (NodeProcess node = NodeProcess.ready(folder);
-          ChunkCaller caller = new ChunkCaller(folder, authority.issue(Role.USER, "alice"));
+      try (NodeProcess node = NodeProcess.ready(dir);
+          ChunkCaller caller = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
           ExecutorService threads = Executors.newFixedThreadPool(6)) {
         AtomicBoolean ending = new AtomicBoolean();
         int enough = acknowledged.size() + 60;
@@ -102,7 +102,7 @@ final class SigkillDurabilityTest {
         assertTrue(acknowledged.size() >= enough);
       }
     }
-    try (NodeProcess node = NodeProcess.ready(folder)) {
+    try (NodeProcess node = NodeProcess.ready(dir)) {
       acknowledged.forEach(
           (id, length) ->
               assertEquals(
@@ -119,14 +119,14 @@ final class SigkillDurabilityTest {
       new Fillers().fill(data.store(), Fillers.FAMILY);
     }
     ChunkId id;
-    try (NodeProcess node = NodeProcess.ready(folder)) {
+    try (NodeProcess node = NodeProcess.ready(dir)) {
       id = write(500_000);
       node.kill();
     }
     try (DataDirectory data = openData()) {
       ChunkRecord chunk = data.store().find(new ChunkKey(4, id)).orElseThrow();
       assertEquals(1, chunk.family().orElseThrow());
-      Verification.verify(data.store(), chunk);
+      ChunkVerification.verify(data.store(), chunk);
     }
   }
 
@@ -138,7 +138,7 @@ final class SigkillDurabilityTest {
   /// one.
   @Test
   void p1_everythingOfAChunkIsSyncedBeforeItsReceipt() throws Exception {
-    try (NodeProcess node = NodeProcess.ready(folder);
+    try (NodeProcess node = NodeProcess.ready(dir);
         SyncTrace trace = SyncTrace.of(node.pid(), directory)) {
       assertSynced(trace, 3_000_000, ".*\\.sst .*chunks .*MANIFEST-.*\\.log.*");
       assertSynced(trace, 100, ".*\\.log.*");
@@ -163,9 +163,9 @@ final class SigkillDurabilityTest {
     SealedChunk chunk = SealedChunk.random(1, 2 << 20, BLOCK);
     AtomicLong busy = new AtomicLong();
     MutualTls user = authority.issue(Role.USER, "alice");
-    try (NodeProcess node = NodeProcess.ready(folder);
-        ChunkCaller second = new ChunkCaller(folder, user);
-        ChunkCaller third = new ChunkCaller(folder, user);
+    try (NodeProcess node = NodeProcess.ready(dir);
+        ChunkCaller second = new ChunkCaller(dir, user);
+        ChunkCaller third = new ChunkCaller(dir, user);
         ExecutorService threads = Executors.newFixedThreadPool(32)) {
       List<ChunkCaller> callers = List.of(alice, second, third);
       List<CompletableFuture<Void>> done =
@@ -208,9 +208,8 @@ final class SigkillDurabilityTest {
 
   @Test
   void aRefusedStartIsOneLineAndExitCodeOne() throws Exception {
-    Files.writeString(
-        folder.config(), Files.readString(folder.config()).replace("node: s1", "node: s9"));
-    try (NodeProcess node = NodeProcess.start(folder)) {
+    Files.writeString(dir.config(), Files.readString(dir.config()).replace("node: s1", "node: s9"));
+    try (NodeProcess node = NodeProcess.start(dir)) {
       assertEquals(1, node.exitCode());
       List<String> lines = node.errors();
       assertEquals(1, lines.size(), lines::toString);

@@ -60,7 +60,7 @@ final class StorageServerTest {
   private final AtomicLong counter = new AtomicLong(1);
   private TestAuthority authority;
   private MembershipDouble metadata;
-  private NodeFolder folder;
+  private NodeFolder dir;
   private StorageServer server;
   private ChunkCaller alice;
 
@@ -68,10 +68,10 @@ final class StorageServerTest {
   void start(@TempDir Path directory) throws Exception {
     authority = new TestAuthority("skerry-test");
     metadata = new MembershipDouble(authority);
-    folder = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-    server = StorageServer.start(StorageConfig.read(folder.config()));
+    dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+    server = StorageServer.start(StorageConfig.read(dir.config()));
     server.awaitReady();
-    alice = new ChunkCaller(folder, authority.issue(Role.USER, "alice"));
+    alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
   }
 
   @AfterAll
@@ -212,7 +212,7 @@ final class StorageServerTest {
     for (PresentedCapability capability : refused) {
       assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(capability, 0, 0));
     }
-    try (ChunkCaller bob = new ChunkCaller(folder, authority.issue(Role.USER, "bob"))) {
+    try (ChunkCaller bob = new ChunkCaller(dir, authority.issue(Role.USER, "bob"))) {
       assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> bob.read(read(id), 0, 0));
       assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> bob.write(write(newChunk()), chunk));
     }
@@ -229,10 +229,10 @@ final class StorageServerTest {
   void p5_certificatesOfOtherClustersAndRolesAreRefused() throws Exception {
     TestAuthority stranger = new TestAuthority("skerry-test");
     ChunkId id = newChunk();
-    try (ChunkCaller caller = new ChunkCaller(folder, stranger.issue(Role.USER, "alice"))) {
+    try (ChunkCaller caller = new ChunkCaller(dir, stranger.issue(Role.USER, "alice"))) {
       assertThrows(StatusRuntimeException.class, () -> caller.read(read(id), 0, 0));
     }
-    try (ChunkCaller server2 = new ChunkCaller(folder, authority.issue(Role.METADATA, "m1"))) {
+    try (ChunkCaller server2 = new ChunkCaller(dir, authority.issue(Role.METADATA, "m1"))) {
       assertRefused(ErrorCode.ROLE_REFUSED, () -> server2.read(read(id), 0, 0));
     }
   }
@@ -315,7 +315,7 @@ final class StorageServerTest {
     List<ChunkCaller> connections = new ArrayList<>();
     try {
       for (int i = 0; i < 9; i++) {
-        connections.add(new ChunkCaller(folder, authority.issue(Role.USER, "alice")));
+        connections.add(new ChunkCaller(dir, authority.issue(Role.USER, "alice")));
         IntStream.range(0, 128).forEach(call -> connections.getLast().beginSilently());
       }
       await()

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class BallastTest {
   private static final long MIB = 1L << 20;
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   @Test
   void itFollowsTheReserveDownAndUp() throws IOException {
-    Ballast ballast = new Ballast(folder);
+    Ballast ballast = new Ballast(dir);
     for (long reserveMib : new long[] {8, 4, 16}) {
       ballast.fill(100 * MIB, reserveMib * MIB);
       assertEquals(reserveMib / 2 * MIB, ballast.heldBytes());

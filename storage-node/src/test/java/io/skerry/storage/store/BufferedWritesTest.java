@@ -20,10 +20,10 @@ final class BufferedWritesTest {
   private static final int BLOCK = 64 * 1024;
   private static final int BLOCKS = 40;
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   private DiskSet open(boolean buffered) throws StartRefusedException {
-    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(folder), 0, 1, 60, buffered);
+    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, buffered);
     return DiskSet.open(spec, Clock.systemUTC());
   }
 

@@ -10,7 +10,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.testing.SealedChunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,12 +43,12 @@ final class BulkFamiliesTest {
   private static final int BLOCKS = 5;
   private static final int LENGTH = BLOCKS * BLOCK;
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
   private DataDirectory data;
 
   @BeforeEach
   void open() throws Exception {
-    data = DataDirectory.open(folder, "c1", "s1", Clock.systemUTC());
+    data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
     data.store().database().limitFamilies(2);
   }
 
@@ -169,10 +169,10 @@ final class BulkFamiliesTest {
     bytes[100] ^= 1;
     Files.write(newest, bytes);
     open();
-    List<ChunkKey> doubted = new ArrayList<>();
-    data.store().tellDoubts(doubted::add);
+    List<ChunkKey> suspect = new ArrayList<>();
+    data.store().tellDoubts(suspect::add);
     assertThrows(ChunkRefusedException.class, () -> store(1));
-    assertEquals(List.of(key(4)), doubted);
+    assertEquals(List.of(key(4)), suspect);
   }
 
   @Test
@@ -212,7 +212,7 @@ final class BulkFamiliesTest {
     RocksChunkStore store = data.store();
     try (BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key(counters[0])))) {
       for (int counter : counters) {
-        file.put(key(counter), new SealedBlock(0, 0, ByteBuffer.allocate(LENGTH)));
+        file.put(key(counter), new EncryptedBlock(0, 0, ByteBuffer.allocate(LENGTH)));
       }
       return file.ingest();
     }
@@ -247,7 +247,7 @@ final class BulkFamiliesTest {
   }
 
   private List<Path> largeFiles() throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve("chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("chunks"))) {
       return files
           .filter(file -> file.toString().endsWith(".sst") && file.toFile().length() > LENGTH)
           .sorted()

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.chunk.Holdings;
 import io.skerry.storage.testing.SealedChunk;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,10 +32,10 @@ final class ChunkTotalsTest {
   private static final ChunkId FIRST = new ChunkId(0, 0);
   private static final ChunkId LAST = new ChunkId(-1, -1);
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   private DataDirectory open() throws Exception {
-    return DataDirectory.open(folder.resolve("data"), "c1", "s1", Clock.systemUTC());
+    return DataDirectory.open(dir.resolve("data"), "c1", "s1", Clock.systemUTC());
   }
 
   @Test
@@ -79,7 +79,7 @@ final class ChunkTotalsTest {
   }
 
   private static void awaitCounted(RocksChunkStore store) {
-    while (!store.look(Holdings::counted)) {
+    while (!store.look(ChunkInventory::counted)) {
       Thread.onSpinWait();
     }
   }
@@ -105,7 +105,7 @@ final class ChunkTotalsTest {
         .sum();
   }
 
-  private static ChunkDigest sum(Holdings held, int pg, int group) {
+  private static ChunkDigest sum(ChunkInventory held, int pg, int group) {
     return held.range(pg, group, FIRST, LAST, Integer.MAX_VALUE).chunks().stream()
         .map(ChunkRecord::digest)
         .reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
@@ -125,7 +125,7 @@ final class ChunkTotalsTest {
       int pages = 0;
       while (from.isPresent()) {
         ChunkId begin = from.get();
-        Holdings.Page page = data.store().look(held -> held.range(9, 2, begin, LAST, 2));
+        ChunkInventory.Page page = data.store().look(held -> held.range(9, 2, begin, LAST, 2));
         page.chunks().forEach(chunk -> seen.add(chunk.key().chunk()));
         from = page.until();
         assertTrue(++pages < 20, "it comes to an end");

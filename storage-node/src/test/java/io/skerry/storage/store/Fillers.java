@@ -12,7 +12,7 @@ import org.rocksdb.SstFileWriter;
 /// Files of one byte and without rows, which count for RocksDB's lists as those of large chunks do.
 public final class Fillers {
   /// As many as a family takes.
-  public static final int FAMILY = BulkFamilies.FILES_MAX;
+  public static final int FAMILY = BulkFamilies.MAX_FILES;
 
   private static final int AT_ONCE = 512;
 

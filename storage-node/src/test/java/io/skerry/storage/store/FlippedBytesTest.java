@@ -8,7 +8,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.Verification;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.testing.SealedChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -33,10 +33,10 @@ final class FlippedBytesTest {
   private static final SealedChunk SMALL = SealedChunk.random(1, 3 * BLOCK + 5, BLOCK);
   private static final SealedChunk LARGE = SealedChunk.random(2, 20 * BLOCK + 5, BLOCK);
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   private DataDirectory open() throws Exception {
-    return DataDirectory.open(folder.resolve("data"), "c1", "s1", Clock.systemUTC());
+    return DataDirectory.open(dir.resolve("data"), "c1", "s1", Clock.systemUTC());
   }
 
   private static ChunkKey key(int counter) {
@@ -96,7 +96,7 @@ final class FlippedBytesTest {
 
   private static boolean isDamaged(RocksChunkStore store, ChunkRecord chunk) {
     try {
-      Verification.verify(store, chunk);
+      ChunkVerification.verify(store, chunk);
       return false;
     } catch (ChunkRefusedException e) {
       assertEquals(ErrorCode.CHECKSUM_MISMATCH, e.code());
@@ -142,7 +142,7 @@ final class FlippedBytesTest {
 
   private void flipInLargestTable(LongUnaryOperator where) throws IOException {
     Path table;
-    try (Stream<Path> files = Files.list(folder.resolve("data/chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       table =
           files
               .filter(file -> file.toString().matches(".*(sst|blob)"))

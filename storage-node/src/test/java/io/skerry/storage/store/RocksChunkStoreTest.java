@@ -14,7 +14,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.testing.SealedChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -40,7 +40,7 @@ final class RocksChunkStoreTest {
   private static final SealedChunk SMALL_CHUNK = SealedChunk.random(1, 3 * BLOCK + 5, BLOCK);
   private static final SealedChunk BULK_CHUNK = SealedChunk.random(2, 40 * BLOCK + 5, BLOCK);
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
   private DataDirectory data;
 
   private static ChunkKey key(long counter) {
@@ -53,7 +53,7 @@ final class RocksChunkStoreTest {
 
   @BeforeEach
   void open() throws Exception {
-    data = open(folder.resolve("data"));
+    data = open(dir.resolve("data"));
   }
 
   @AfterEach
@@ -106,8 +106,8 @@ final class RocksChunkStoreTest {
   void acknowledgedChunksSurviveWithoutCleanStop() throws Exception {
     SMALL_CHUNK.storeIn(store(), SMALL);
     BULK_CHUNK.storeIn(store(), BULK);
-    Path copy = folder.resolve("copy");
-    copyTree(folder.resolve("data"), copy);
+    Path copy = dir.resolve("copy");
+    copyTree(dir.resolve("data"), copy);
     try (DataDirectory reopened = open(copy)) {
       assertHolds(reopened.store(), SMALL, SMALL_CHUNK);
       assertHolds(reopened.store(), BULK, BULK_CHUNK);
@@ -119,7 +119,7 @@ final class RocksChunkStoreTest {
     SMALL_CHUNK.storeIn(store(), SMALL);
     BULK_CHUNK.storeIn(store(), BULK);
     data.close();
-    data = open(folder.resolve("data"));
+    data = open(dir.resolve("data"));
     assertHolds(store(), SMALL, SMALL_CHUNK);
     assertHolds(store(), BULK, BULK_CHUNK);
   }
@@ -131,8 +131,8 @@ final class RocksChunkStoreTest {
     for (int i = 0; i < 200; i++) {
       ChunkWrite write = store().write(key(100 + i), 4096, 1);
       ByteBuffer bytes = chunk.blocks().getFirst();
-      write.append(new SealedBlock(0, SealedChunk.checksum(bytes), bytes));
-      pending.add(write.seal(4096, chunk.checksum()));
+      write.append(new EncryptedBlock(0, SealedChunk.checksum(bytes), bytes));
+      pending.add(write.encrypt(4096, chunk.checksum()));
     }
     pending.forEach(CompletableFuture::join);
     for (int i = 0; i < 200; i++) {
@@ -154,7 +154,7 @@ final class RocksChunkStoreTest {
     }
     await().atMost(Duration.ofSeconds(5)).until(() -> largestFile() < BULK_CHUNK.length());
     data.close();
-    data = open(folder.resolve("data"));
+    data = open(dir.resolve("data"));
     assertTrue(store().find(SMALL).isEmpty());
     assertTrue(store().find(BULK).isEmpty());
   }
@@ -193,7 +193,7 @@ final class RocksChunkStoreTest {
     try (BulkFile file = BulkFile.create(store().database(), store().temporaryFile(BULK))) {
       for (int block = 0; block < BULK_CHUNK.blocks().size(); block++) {
         ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        file.put(BULK, new SealedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
+        file.put(BULK, new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
       }
       file.ingest();
     }
@@ -278,7 +278,7 @@ final class RocksChunkStoreTest {
     try (ChunkWrite write = store().write(BULK, BLOCK, 1)) {
       for (int block = 0; block < 20; block++) {
         ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        write.append(new SealedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
+        write.append(new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
       }
       assertEquals(1, temporaryFiles());
     }
@@ -289,8 +289,8 @@ final class RocksChunkStoreTest {
   @Test
   void leftoversOfAKilledProcessAreRemovedAtStart() throws Exception {
     data.close();
-    Files.writeString(folder.resolve("data/ingest/x.sst"), "half a file");
-    data = open(folder.resolve("data"));
+    Files.writeString(dir.resolve("data/ingest/x.sst"), "half a file");
+    data = open(dir.resolve("data"));
     assertEquals(0, temporaryFiles());
   }
 
@@ -299,7 +299,7 @@ final class RocksChunkStoreTest {
     ChunkRecord record = BULK_CHUNK.storeIn(store(), BULK);
     data.close();
     flip(file(".sst"), 0.5);
-    data = open(folder.resolve("data"));
+    data = open(dir.resolve("data"));
     ChunkRefusedException refusal =
         assertThrows(ChunkRefusedException.class, () -> store().read(record, 0, 41));
     assertEquals(ErrorCode.CHECKSUM_MISMATCH, refusal.code());
@@ -308,18 +308,18 @@ final class RocksChunkStoreTest {
   @Test
   void aDamagedListOfFilesRefusesToStart() throws Exception {
     data.close();
-    try (Stream<Path> files = Files.list(folder.resolve("data/chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       flip(files.filter(f -> f.toString().contains("MANIFEST")).max(bySize()).orElseThrow(), 0.25);
     }
-    Path directory = folder.resolve("data");
-    String why = assertThrows(StartRefusedException.class, () -> open(directory)).toString();
-    assertTrue(why.contains("no data was touched"), why);
+    Path directory = dir.resolve("data");
+    String reason = assertThrows(StartRefusedException.class, () -> open(directory)).toString();
+    assertTrue(reason.contains("no data was touched"), reason);
   }
 
   @Test
   void dataOfAnotherClusterOrNodeIsRefused() {
     data.close();
-    Path directory = folder.resolve("data");
+    Path directory = dir.resolve("data");
     for (String[] other : new String[][] {{"c2", "s1"}, {"c1", "s2"}}) {
       StartRefusedException refusal =
           assertThrows(
@@ -332,9 +332,9 @@ final class RocksChunkStoreTest {
   @Test
   void aMissingDatabaseIsNotReplacedByAnEmptyOne() throws Exception {
     data.close();
-    Path database = folder.resolve("data/chunks");
-    Files.move(database, folder.resolve("elsewhere"));
-    assertThrows(StartRefusedException.class, () -> open(folder.resolve("data")));
+    Path database = dir.resolve("data/chunks");
+    Files.move(database, dir.resolve("elsewhere"));
+    assertThrows(StartRefusedException.class, () -> open(dir.resolve("data")));
     assertFalse(Files.exists(database), "nothing was made");
   }
 
@@ -343,7 +343,7 @@ final class RocksChunkStoreTest {
     data.raise(42);
     data.raise(41);
     data.close();
-    data = open(folder.resolve("data"));
+    data = open(dir.resolve("data"));
     assertEquals(42, data.newest());
   }
 
@@ -352,13 +352,13 @@ final class RocksChunkStoreTest {
   }
 
   private Path file(String suffix) throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve("data/chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       return files.filter(f -> f.toString().endsWith(suffix)).max(bySize()).orElseThrow();
     }
   }
 
   private long largestFile() throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve("data/chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       return files
           .filter(file -> file.toString().endsWith(".sst"))
           .mapToLong(file -> file.toFile().length())
@@ -378,7 +378,7 @@ final class RocksChunkStoreTest {
   }
 
   private long temporaryFiles() throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve("data/ingest"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/ingest"))) {
       return files.count();
     }
   }

@@ -23,10 +23,10 @@ final class TornLogTest {
   private static final ChunkKey WHOLE = new ChunkKey(9, ChunkId.of(77, 1, 1));
   private static final ChunkKey TORN = new ChunkKey(9, ChunkId.of(77, 1, 2));
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   private DataDirectory open() throws Exception {
-    return DataDirectory.open(folder, "c1", "s1", Clock.systemUTC());
+    return DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
   }
 
   /// As after a power cut: the file has its new length, but not all pages of the last record.
@@ -57,7 +57,7 @@ final class TornLogTest {
   }
 
   private Path log() throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve("chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("chunks"))) {
       return files
           .filter(file -> file.toString().endsWith(".log"))
           .max(Comparator.comparingLong(file -> file.toFile().length()))

@@ -22,8 +22,8 @@ import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.Role;
+import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.chunk.SealedRun;
 import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
@@ -98,7 +98,7 @@ public final class ChunkCaller implements AutoCloseable {
   /// @throws io.grpc.StatusRuntimeException as the node answers
   public List<MemberAnswer> relay(
       PresentedCapability capability, List<RelayTarget> onward, SealedChunk chunk) {
-    List<MemberAnswer> answers = new CopyOnWriteArrayList<>();
+    List<MemberAnswer> responses = new CopyOnWriteArrayList<>();
     CompletableFuture<Receipt> done = new CompletableFuture<>();
     OpenWrite write = new OpenWrite();
     write.frames =
@@ -107,8 +107,8 @@ public final class ChunkCaller implements AutoCloseable {
             .relay(
                 new StreamObserver<>() {
                   @Override
-                  public void onNext(MemberAnswer answer) {
-                    answers.add(answer);
+                  public void onNext(MemberAnswer response) {
+                    responses.add(response);
                   }
 
                   @Override
@@ -131,7 +131,7 @@ public final class ChunkCaller implements AutoCloseable {
             .build());
     var _ = write.send(chunk).end(chunk.length(), chunk.checksum());
     var _ = await(done);
-    return answers;
+    return responses;
   }
 
   /// Writes the whole chunk in one message.
@@ -156,7 +156,7 @@ public final class ChunkCaller implements AutoCloseable {
   }
 
   /// By the generated code: the node's own marshaller must take it.
-  public static SealedBlocks message(SealedRun run) {
+  public static SealedBlocks message(EncryptedRun run) {
     return SealedBlocks.newBuilder()
         .setFirstBlock(run.firstBlock())
         .addAllChecksums(run.checksums())
@@ -187,13 +187,13 @@ public final class ChunkCaller implements AutoCloseable {
                     .setBlocks(blocks)
                     .build());
     List<ByteBuffer> read = new ArrayList<>();
-    int sealed = 0;
+    int encrypted = 0;
     while (frames.hasNext()) {
       ReadFrame frame = frames.next();
-      sealed = Math.max(sealed, frame.getBlockBytes() + 16);
+      encrypted = Math.max(encrypted, frame.getBlockBytes() + 16);
       ByteBuffer payload = ByteBuffer.wrap(frame.getBlocks().getPayload().toByteArray());
       while (payload.hasRemaining()) {
-        int bytes = Math.min(sealed, payload.remaining());
+        int bytes = Math.min(encrypted, payload.remaining());
         read.add(payload.slice(payload.position(), bytes));
         payload.position(payload.position() + bytes);
       }

@@ -24,7 +24,7 @@ import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ public final class MembershipDouble
             .workerEventLoopGroup(loop)
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
-            .intercept(new RoleGate(authority.cluster()))
+            .intercept(new AuthorizationInterceptor(authority.cluster()))
             .addService(this)
             .build()
             .start();
@@ -152,13 +152,13 @@ public final class MembershipDouble
   }
 
   @Override
-  public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> answer) {
-    if (refused(answer)) {
+  public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> response) {
+    if (refused(response)) {
       return;
     }
     beats.add(request);
     int node = nodeId(request.getName());
-    answer.onNext(
+    response.onNext(
         HeartbeatReply.newBuilder()
             .setNode(node)
             .setIncarnation(incarnation)
@@ -175,25 +175,26 @@ public final class MembershipDouble
             .addGroups(GROUP)
             .addAllRevoked(revoked)
             .build());
-    answer.onCompleted();
+    response.onCompleted();
   }
 
   @Override
   public void groupHeartbeat(
-      GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> answer) {
-    if (refused(answer)) {
+      GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> response) {
+    if (refused(response)) {
       return;
     }
     reports.add(request);
     GroupHeartbeatReply reply =
         instructions.getOrDefault(request.getNode(), GroupHeartbeatReply.getDefaultInstance());
-    answer.onNext(reply.toBuilder().setNextMillis(100).build());
-    answer.onCompleted();
+    response.onNext(reply.toBuilder().setNextMillis(100).build());
+    response.onCompleted();
   }
 
-  private boolean refused(StreamObserver<?> answer) {
+  private boolean refused(StreamObserver<?> response) {
     Optional<ErrorCode> code = refusal;
-    code.ifPresent(c -> answer.onError(ErrorTrailer.exception(c, "as the test wants it", leader)));
+    code.ifPresent(
+        c -> response.onError(ErrorTrailer.exception(c, "as the test wants it", leader)));
     return code.isPresent();
   }
 

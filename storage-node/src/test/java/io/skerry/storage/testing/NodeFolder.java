@@ -21,10 +21,10 @@ public record NodeFolder(Path directory, String name, int port, int statusPort) 
       String name,
       List<String> metadataServers)
       throws Exception {
-    NodeFolder folder = new NodeFolder(directory, name, TestPorts.next(), TestPorts.next());
+    NodeFolder dir = new NodeFolder(directory, name, TestPorts.next(), TestPorts.next());
     TestAuthority.write(tls, directory.resolve("conf/tls"));
     Files.writeString(
-        folder.config(),
+        dir.config(),
         """
         cluster: %s
         node: %s
@@ -42,11 +42,11 @@ public record NodeFolder(Path directory, String name, int port, int statusPort) 
             .formatted(
                 authority.cluster(),
                 name,
-                folder.port,
-                folder.port,
-                folder.statusPort,
+                dir.port,
+                dir.port,
+                dir.statusPort,
                 String.join(", ", metadataServers)));
-    return folder;
+    return dir;
   }
 
   public Path config() {

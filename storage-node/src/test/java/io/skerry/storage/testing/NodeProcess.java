@@ -13,27 +13,26 @@ import java.util.concurrent.TimeUnit;
 
 /// A storage node as a process of its own, with the smallest heap that it must live with.
 public final class NodeProcess implements AutoCloseable {
-  private final NodeFolder folder;
+  private final NodeFolder dir;
   private final Process process;
 
-  private NodeProcess(NodeFolder folder, Process process) {
-    this.folder = folder;
+  private NodeProcess(NodeFolder dir, Process process) {
+    this.dir = dir;
     this.process = process;
   }
 
   /// Starts the process and waits for its `ready` line.
-  public static NodeProcess ready(NodeFolder folder) {
-    NodeProcess node = start(folder);
+  public static NodeProcess ready(NodeFolder dir) {
+    NodeProcess node = start(dir);
     await()
         .atMost(Duration.ofSeconds(60))
         .until(
             () ->
-                Files.readString(folder.directory().resolve("log"))
-                    .contains("\"message\":\"ready\""));
+                Files.readString(dir.directory().resolve("log")).contains("\"message\":\"ready\""));
     return node;
   }
 
-  public static NodeProcess start(NodeFolder folder) {
+  public static NodeProcess start(NodeFolder dir) {
     try {
       Process process =
           new ProcessBuilder(
@@ -51,11 +50,11 @@ public final class NodeProcess implements AutoCloseable {
                       "surefire.test.class.path", System.getProperty("java.class.path")),
                   Main.class.getName(),
                   "--config",
-                  folder.config().toString())
-              .redirectOutput(folder.directory().resolve("log").toFile())
-              .redirectError(folder.directory().resolve("error").toFile())
+                  dir.config().toString())
+              .redirectOutput(dir.directory().resolve("log").toFile())
+              .redirectError(dir.directory().resolve("error").toFile())
               .start();
-      return new NodeProcess(folder, process);
+      return new NodeProcess(dir, process);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -71,7 +70,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /// What it said on standard error.
   public List<String> errors() throws IOException {
-    return Files.readAllLines(folder.directory().resolve("error"));
+    return Files.readAllLines(dir.directory().resolve("error"));
   }
 
   /// SIGTERM.

@@ -1,12 +1,12 @@
 package io.skerry.storage.testing;
 
-import io.skerry.proto.types.SealedLayout;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.SealedBlock;
-import io.skerry.storage.chunk.SealedRun;
+import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.EncryptedRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +20,11 @@ public record SealedChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
   public static SealedChunk random(long seed, int length, int blockBytes) {
     Random random = new Random(seed);
     List<ByteBuffer> blocks = new ArrayList<>();
-    for (int block = 0; block < SealedLayout.blocks(length, blockBytes); block++) {
-      int plain = SealedLayout.plainBytes(length, blockBytes, block);
-      byte[] sealed = new byte[plain + SealedLayout.TAG_BYTES];
-      random.nextBytes(sealed);
-      blocks.add(ByteBuffer.wrap(sealed));
+    for (int block = 0; block < BlockLayout.blocks(length, blockBytes); block++) {
+      int plain = BlockLayout.plainBytes(length, blockBytes, block);
+      byte[] encrypted = new byte[plain + BlockLayout.TAG_BYTES];
+      random.nextBytes(encrypted);
+      blocks.add(ByteBuffer.wrap(encrypted));
     }
     return new SealedChunk(length, blockBytes, blocks);
   }
@@ -53,19 +53,18 @@ public record SealedChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
   }
 
   /// Consecutive blocks as a frame carries them.
-  public SealedRun run(int first, int count) {
+  public EncryptedRun run(int first, int count) {
     List<Integer> checksums = new ArrayList<>();
     List<Integer> lengths = new ArrayList<>();
-    ByteBuffer payload = ByteBuffer.allocate(count * (blockBytes + SealedLayout.TAG_BYTES));
+    ByteBuffer payload = ByteBuffer.allocate(count * (blockBytes + BlockLayout.TAG_BYTES));
     for (ByteBuffer block : blocks.subList(first, first + count)) {
       checksums.add(checksum(block));
       lengths.add(block.remaining());
       payload.put(block.duplicate());
     }
     int last = Math.min(length, (first + count) * blockBytes);
-    boolean whole =
-        payload.position() == last - first * blockBytes + count * SealedLayout.TAG_BYTES;
-    return new SealedRun(first, checksums, whole ? List.of() : lengths, payload.flip());
+    boolean whole = payload.position() == last - first * blockBytes + count * BlockLayout.TAG_BYTES;
+    return new EncryptedRun(first, checksums, whole ? List.of() : lengths, payload.flip());
   }
 
   /// Stores the chunk and waits until it is durable.
@@ -73,9 +72,9 @@ public record SealedChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
     try (ChunkWrite write = store.write(key, blockBytes, 1)) {
       for (int block = 0; block < blocks.size(); block++) {
         ByteBuffer bytes = blocks.get(block);
-        write.append(new SealedBlock(block, checksum(bytes), bytes.duplicate()));
+        write.append(new EncryptedBlock(block, checksum(bytes), bytes.duplicate()));
       }
-      return write.seal(length, checksum()).join();
+      return write.encrypt(length, checksum()).join();
     }
   }
 }

@@ -10,12 +10,12 @@ import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.chunk.FetchOrder;
-import io.skerry.storage.scrub.DamagedCopies;
+import io.skerry.storage.chunk.ReplicationTask;
+import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.testing.MembershipDouble;
 import io.skerry.storage.testing.TestAuthority;
-import io.skerry.storage.traffic.StallWatch;
+import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,35 +31,38 @@ import org.junit.jupiter.api.io.TempDir;
 final class ChunkFetcherTest {
   private static final ChunkKey KEY = new ChunkKey(4, ChunkId.of(77, 1, 1));
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   /// As a node whose disk hangs does. Its process still answers pings.
   @Test
   void aSilentSourceIsLeftForTheNextOne() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        DataDirectory data = DataDirectory.open(folder, "c1", "s1", Clock.systemUTC());
+        DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
         PeerChannels peers =
             new PeerChannels(new TestAuthority("c1").issue(Role.STORAGE, "s1"), "peers")) {
-      StallWatch stalls = new StallWatch(Duration.ofMillis(200), System::nanoTime);
+      StalledStreamMonitor stalls =
+          new StalledStreamMonitor(Duration.ofMillis(200), System::nanoTime);
       stalls.start(timer);
       ChunkFetcher fetcher =
           new ChunkFetcher(
               data.store(),
               peers,
               new TrafficCounters(),
-              new DamagedCopies(System::nanoTime),
+              new CorruptReplicas(System::nanoTime),
               stalls);
       String address = "127.0.0.1:" + silent.getLocalPort();
-      FetchOrder order =
-          new FetchOrder(KEY, 1, 5, 5, false, List.of(source("s2", address), source("s3", "x")));
-      String why =
+      ReplicationTask order =
+          new ReplicationTask(
+              KEY, 1, 5, 5, false, List.of(source("s2", address), source("s3", "x")));
+      String reason =
           String.valueOf(
               assertTimeoutPreemptively(
                       Duration.ofSeconds(15),
                       () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)))
                   .getMessage());
-      assertTrue(why.contains("s2: it has stalled") && why.contains("is not host:port"), why);
+      assertTrue(
+          reason.contains("s2: it has stalled") && reason.contains("is not host:port"), reason);
 
       String next =
           String.valueOf(
@@ -68,8 +71,8 @@ final class ChunkFetcherTest {
     }
   }
 
-  private static FetchOrder.Source source(String name, String address) {
-    return new FetchOrder.Source(
+  private static ReplicationTask.Source source(String name, String address) {
+    return new ReplicationTask.Source(
         name,
         address,
         MembershipDouble.sign(

@@ -228,6 +228,6 @@ public final class ClusterNode {
   private List<String> cacheOptions() {
     return recording
         ? List.of("-XX:AOTCacheOutput=" + recordedCache())
-        : StartCaches.options(node().role().mainClass());
+        : AotCaches.options(node().role().mainClass());
   }
 }

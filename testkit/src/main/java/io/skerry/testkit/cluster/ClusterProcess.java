@@ -22,17 +22,17 @@ public final class ClusterProcess {
 
   /// Runs until standard input ends.
   public static void main(String[] arguments) throws IOException {
-    Path folder = Path.of(arguments[0]).toAbsolutePath();
+    Path dir = Path.of(arguments[0]).toAbsolutePath();
     List<String> namespaces = List.of(arguments).subList(1, arguments.length);
-    try (LocalCluster cluster = LocalCluster.start(ClusterSpec.standard(), folder)) {
+    try (LocalCluster cluster = LocalCluster.start(ClusterSpec.standard(), dir)) {
       try (Skerry admin = cluster.connect("admin")) {
         for (String namespace : namespaces) {
           admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice"));
         }
       }
-      Path draft = folder.resolve(CONFIG + ".new");
+      Path draft = dir.resolve(CONFIG + ".new");
       Files.writeString(draft, config(cluster, namespaces));
-      Files.move(draft, folder.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(draft, dir.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
       while (System.in.read() >= 0) {
         // Whatever is said: only the end counts.
       }

@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
 
 /// Other programs, run to their end.
 public final class Commands {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private Commands() {}
 
   /// @throws IllegalStateException with what it said, if it fails or takes more than two minutes
   public static void run(String... command) {
-    run(List.of(command), PATIENCE);
+    run(List.of(command), TIMEOUT);
   }
 
-  static void run(List<String> command, Duration patience) {
+  static void run(List<String> command, Duration timeout) {
     try {
       // Who reads a pipe to its end waits without a deadline.
       Path said = Files.createTempFile("skerry-command", ".out");
@@ -30,7 +30,7 @@ public final class Commands {
                 .redirectOutput(said.toFile())
                 .start();
         process.getOutputStream().close();
-        boolean ended = process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+        boolean ended = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         if (!ended || process.exitValue() != 0) {
           process.destroyForcibly();
           throw new IllegalStateException(

@@ -14,7 +14,7 @@ final class ExclusiveClusterResolver implements ParameterResolver {
   /// A new leader takes every file as open for so long; what is deleted meanwhile still counts.
   private static final int HOLD_MILLIS = 5_000;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final ExtensionContext.Namespace OURS =
       ExtensionContext.Namespace.create(ExclusiveClusterResolver.class);
@@ -49,7 +49,7 @@ final class ExclusiveClusterResolver implements ParameterResolver {
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> {

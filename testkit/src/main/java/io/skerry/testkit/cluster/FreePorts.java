@@ -49,14 +49,14 @@ public final class FreePorts implements AutoCloseable {
 
   private static PortRange claimRange() {
     String user = System.getProperty("user.name");
-    Path folder = Path.of(System.getProperty("java.io.tmpdir"), "skerry-test-ports-" + user);
+    Path dir = Path.of(System.getProperty("java.io.tmpdir"), "skerry-test-ports-" + user);
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(dir);
       for (int i = 0; i < RANGES; i++) {
         int first = FIRST + i * RANGE;
         FileChannel file =
             FileChannel.open(
-                folder.resolve(Integer.toString(first)),
+                dir.resolve(Integer.toString(first)),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
         claim = file.tryLock();
@@ -69,6 +69,6 @@ public final class FreePorts implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     throw new IllegalStateException(
-        "all ranges of ports for tests are taken; their claims are in " + folder);
+        "all ranges of ports for tests are taken; their claims are in " + dir);
   }
 }

@@ -23,10 +23,10 @@ import java.util.zip.ZipFile;
 /// start checks signatures and unpacks native libraries.
 ///
 /// @param jars all of the class path but for this module's folders, which caches do not allow
-/// @param folders those
-record Libraries(List<Path> jars, List<Path> folders, Path natives) {
+/// @param dirs those
+record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
   private static final Path BUILD = Path.of("target").toAbsolutePath();
-  private static final Path FOLDER = BUILD.resolve("libraries");
+  private static final Path DIR = BUILD.resolve("libraries");
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*[.](SF|DSA|RSA)");
 
   /// On other machines the libraries unpack themselves.
@@ -40,7 +40,7 @@ record Libraries(List<Path> jars, List<Path> folders, Path natives) {
     String all =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     // Native libraries have no version in their names; their jars do.
-    Path natives = FOLDER.resolve("native-" + Integer.toHexString(all.hashCode()));
+    Path natives = DIR.resolve("native-" + Integer.toHexString(all.hashCode()));
     List<Path> jars = new ArrayList<>();
     try {
       Files.createDirectories(natives);
@@ -65,7 +65,7 @@ record Libraries(List<Path> jars, List<Path> folders, Path natives) {
       if (matching(zip, SIGNATURE.asMatchPredicate()).isEmpty()) {
         return jar;
       }
-      Path unsigned = FOLDER.resolve(jar.getFileName());
+      Path unsigned = DIR.resolve(jar.getFileName());
       writeOnce(unsigned, out -> unsign(zip, out));
       return unsigned;
     }
@@ -96,7 +96,7 @@ record Libraries(List<Path> jars, List<Path> folders, Path natives) {
     if (Files.exists(file)) {
       return;
     }
-    Path draft = FOLDER.resolve("draft-" + ProcessHandle.current().pid());
+    Path draft = DIR.resolve("draft-" + ProcessHandle.current().pid());
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft))) {
       content.writeTo(out);
     }

@@ -70,7 +70,7 @@ public final class LocalCluster implements AutoCloseable {
   /// @param preparation told of each server before it is started for the first time
   public static LocalCluster start(
       ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
-    StartCaches.make();
+    AotCaches.make();
     return start(new LocalCluster(spec, directory, preparation));
   }
 
@@ -126,7 +126,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// The folder with certificate.pem, key.pem and authority.pem of a user.
   public Path identity(String user) {
-    return layout.identityFolder(user);
+    return layout.identityDir(user);
   }
 
   public ClusterNode server(String name) {
@@ -239,8 +239,8 @@ public final class LocalCluster implements AutoCloseable {
   /// Runs `init` in this JVM and applies the settings of the [ClusterSpec].
   ///
   /// @param extra YAML lines to append to the input of `init`
-  private void initialize(String adminFolder, String extra) throws IOException {
-    Path file = layout.writeInitSpec(founders, adminFolder);
+  private void initialize(String adminDir, String extra) throws IOException {
+    Path file = layout.writeInitSpec(founders, adminDir);
     Main.makeCluster(Files.writeString(file, extra, StandardOpenOption.APPEND));
     for (LocalNode node : founders) {
       for (var setting : spec.settings().entrySet()) {
@@ -320,12 +320,12 @@ public final class LocalCluster implements AutoCloseable {
 
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
-      new Members(layout, admin).people(Members.COPIES); // tests may add storage nodes later
+      new Members(layout, admin).people(Members.REPLICAS); // tests may add storage nodes later
       await()
           .atMost(START_DEADLINE)
           .pollInterval(POLL)
           .until(() -> placed(admin.cluster().describe()));
-      if (spec.storage() >= Members.COPIES) {
+      if (spec.storage() >= Members.REPLICAS) {
         awaitFirstFile();
       }
     } catch (IOException e) {
@@ -355,7 +355,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Whether founders at several sites have told theirs, and files can be stored on as many nodes
   /// as they want: groups of the first nodes alone may come before those of all.
   private boolean placed(ClusterDescription description) {
-    int wanted = Math.min(Members.COPIES, spec.storage());
+    int wanted = Math.min(Members.REPLICAS, spec.storage());
     return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))
         && (wanted == 0
             || description.placementGroups().stream().anyMatch(pg -> pg.nodes().size() >= wanted));

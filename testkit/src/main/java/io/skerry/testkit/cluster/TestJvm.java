@@ -43,15 +43,15 @@ public final class TestJvm {
   ///
   /// @param options Java's, such as the size of the heap
   public static List<String> client(Class<?> main, String... options) {
-    List<String> all = new ArrayList<>(StartCaches.options(main.getName()));
+    List<String> all = new ArrayList<>(AotCaches.options(main.getName()));
     all.addAll(List.of(options));
-    return command(main.getName(), all, Libraries.OF_TESTS.folders());
+    return command(main.getName(), all, Libraries.OF_TESTS.dirs());
   }
 
   /// The same for any main class.
   ///
-  /// @param folders come behind the jars, where caches do not mind them
-  static List<String> command(String mainClass, List<String> options, List<Path> folders) {
+  /// @param dirs come behind the jars, where caches do not mind them
+  static List<String> command(String mainClass, List<String> options, List<Path> dirs) {
     if (System.getProperty("skerry.test.tier", "").equals("default")) {
       throw new IllegalStateException("a test that starts a JVM needs @Tag(\"e2e\")");
     }
@@ -63,7 +63,7 @@ public final class TestJvm {
     command.add("-Djava.library.path=" + Libraries.OF_TESTS.natives());
     command.add("-cp");
     command.add(
-        Stream.concat(Libraries.OF_TESTS.jars().stream(), folders.stream())
+        Stream.concat(Libraries.OF_TESTS.jars().stream(), dirs.stream())
             .map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator)));
     command.add(mainClass);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.skerry.testkit.contract.AttributeDoor.Kind;
-import io.skerry.testkit.contract.AttributeDoor.Status;
-import io.skerry.testkit.contract.Door.Mode;
-import io.skerry.testkit.contract.DoorException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AttributeAdapter.Kind;
+import io.skerry.testkit.contract.AttributeAdapter.Status;
+import io.skerry.testkit.contract.FileSystemAdapter.Mode;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -27,10 +27,10 @@ import org.junit.jupiter.api.function.Executable;
 public abstract class FileContract {
   private static final Set<Trouble> STRAYED = EnumSet.of(Trouble.NOT_A_DIRECTORY, Trouble.MISSING);
 
-  private Optional<Door> opened = Optional.empty();
+  private Optional<FileSystemAdapter> opened = Optional.empty();
 
   /// The door to a new, empty directory of this name, which everybody may enter.
-  protected abstract Door make(String directory) throws Exception;
+  protected abstract FileSystemAdapter make(String directory) throws Exception;
 
   /// Whether names may have any characters, and not only those of this machine's locale.
   protected boolean takesAllNames() {
@@ -46,12 +46,12 @@ public abstract class FileContract {
     return test.getTestMethod().orElseThrow().getName();
   }
 
-  protected final Door door() {
+  protected final FileSystemAdapter door() {
     return opened.orElseThrow();
   }
 
   static void refused(Trouble trouble, Executable call) {
-    DoorException refused = assertThrows(DoorException.class, call);
+    AdapterException refused = assertThrows(AdapterException.class, call);
     assertEquals(trouble, refused.trouble(), refused::toString);
   }
 
@@ -61,23 +61,23 @@ public abstract class FileContract {
     return bytes;
   }
 
-  final void write(String path, byte[] content) throws DoorException {
+  final void write(String path, byte[] content) throws AdapterException {
     try (OpenFile file = door().open(path, Mode.REPLACE)) {
       file.write(0, content);
     }
   }
 
-  final byte[] read(String path) throws DoorException {
+  final byte[] read(String path) throws AdapterException {
     return read(door(), path);
   }
 
-  static byte[] read(Door door, String path) throws DoorException {
-    try (OpenFile file = door.open(path, Mode.READ)) {
+  static byte[] read(FileSystemAdapter adapter, String path) throws AdapterException {
+    try (OpenFile file = adapter.open(path, Mode.READ)) {
       return file.read(0, Math.toIntExact(file.size()) + 1);
     }
   }
 
-  final Status status(String path) throws DoorException {
+  final Status status(String path) throws AdapterException {
     return door().attributes().status(path, /* follow= */ false);
   }
 
@@ -117,7 +117,7 @@ public abstract class FileContract {
   void aFileIsNoDirectory() throws Exception {
     write("file", bytes(1));
     refused(Trouble.NOT_A_DIRECTORY, () -> read("file/below"));
-    DoorException unknown = assertThrows(DoorException.class, () -> status("file/below"));
+    AdapterException unknown = assertThrows(AdapterException.class, () -> status("file/below"));
     // The JDK's provider says one or the other, depending on its version.
     assertTrue(STRAYED.contains(unknown.trouble()), unknown::toString);
     refused(Trouble.NOT_A_DIRECTORY, () -> write("file/below", bytes(1)));
@@ -174,12 +174,12 @@ public abstract class FileContract {
     reporter.publishEntry("seed", String.valueOf(seed));
     try {
       writeAtRandom(new Random(seed));
-    } catch (AssertionError | DoorException e) { // a door may end the test with one of its own
+    } catch (AssertionError | AdapterException e) { // a door may end the test with one of its own
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
   }
 
-  private void writeAtRandom(Random random) throws DoorException {
+  private void writeAtRandom(Random random) throws AdapterException {
     byte[] expected = new byte[0];
     try (OpenFile file = door().open("file", Mode.CREATE)) {
       for (int i = 0; i < 40; i++) {
@@ -274,10 +274,10 @@ public abstract class FileContract {
   @Test
   void extendedAttributesAreKept() throws Exception {
     write("file", bytes(5));
-    AttributeDoor attributes = door().attributes();
+    AttributeAdapter attributes = door().attributes();
     try {
       attributes.set("file", "colour", bytes(20));
-    } catch (DoorException e) {
+    } catch (AdapterException e) {
       assumeTrue(e.trouble() != Trouble.OTHER, "this file system has none: " + e);
       throw e;
     }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.skerry.testkit.contract.AttributeDoor.Kind;
-import io.skerry.testkit.contract.Door.Mode;
-import io.skerry.testkit.contract.DoorException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AttributeAdapter.Kind;
+import io.skerry.testkit.contract.FileSystemAdapter.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

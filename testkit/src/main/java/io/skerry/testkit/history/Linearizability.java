@@ -19,7 +19,7 @@ import java.util.Set;
 /// next at once and stays there: no order needs it later.
 public final class Linearizability<S, O, R> {
   /// Above any history of a test, below what exhausts a heap.
-  private static final int CONFIGURATIONS_MAX = 5_000_000;
+  private static final int MAX_CONFIGURATIONS = 5_000_000;
 
   private final SequentialModel<S, O, R> model;
   private final List<Event<O, R>> events;
@@ -28,7 +28,7 @@ public final class Linearizability<S, O, R> {
   private final Point<O, R> head = new Point<>(Optional.empty(), -1, false);
   private final BitSet chosen = new BitSet();
   private S state;
-  private int answersLeft;
+  private int responsesLeft;
   private BitSet furthest = new BitSet();
   private int stuckAt;
 
@@ -59,20 +59,20 @@ public final class Linearizability<S, O, R> {
   private static final class Point<O, R> {
     private final Optional<Event<O, R>> event;
     private final int number;
-    private final boolean answer;
+    private final boolean response;
     private Optional<Point<O, R>> previous = Optional.empty();
     private Optional<Point<O, R>> next = Optional.empty();
     private Optional<Point<O, R>> end = Optional.empty();
 
-    Point(Optional<Event<O, R>> event, int number, boolean answer) {
+    Point(Optional<Event<O, R>> event, int number, boolean response) {
       this.event = event;
       this.number = number;
-      this.answer = answer;
+      this.response = response;
     }
 
     long time() {
       Event<O, R> of = event.orElseThrow();
-      return answer ? of.answered() : of.invoked();
+      return response ? of.answered() : of.invoked();
     }
 
     void unlink() {
@@ -89,9 +89,9 @@ public final class Linearizability<S, O, R> {
   private Optional<String> search() {
     link();
     Optional<Point<O, R>> at = head.next;
-    while (answersLeft > 0) {
+    while (responsesLeft > 0) {
       Point<O, R> point = at.orElseThrow();
-      if (point.answer) {
+      if (point.response) {
         note(point);
         while (!choices.isEmpty() && !choices.getFirst().change()) {
           undo();
@@ -114,14 +114,14 @@ public final class Linearizability<S, O, R> {
       Point<O, R> call = new Point<>(event, i, false);
       points.add(call);
       if (event.get().answered() != Event.NEVER) {
-        Point<O, R> answer = new Point<>(event, i, true);
-        call.end = Optional.of(answer);
-        points.add(answer);
-        answersLeft++;
+        Point<O, R> response = new Point<>(event, i, true);
+        call.end = Optional.of(response);
+        points.add(response);
+        responsesLeft++;
       }
     }
     // At the same instant calls come before answers: they may have overlapped.
-    points.sort(Comparator.<Point<O, R>>comparingLong(Point::time).thenComparing(p -> p.answer));
+    points.sort(Comparator.<Point<O, R>>comparingLong(Point::time).thenComparing(p -> p.response));
     Point<O, R> last = head;
     for (Point<O, R> point : points) {
       last.next = Optional.of(point);
@@ -143,9 +143,9 @@ public final class Linearizability<S, O, R> {
     if (!visited.add(new Configuration<>(with, after.get()))) {
       return false;
     }
-    if (visited.size() > CONFIGURATIONS_MAX) {
+    if (visited.size() > MAX_CONFIGURATIONS) {
       throw new IllegalStateException(
-          "undecided after " + CONFIGURATIONS_MAX + " configurations: split the history");
+          "undecided after " + MAX_CONFIGURATIONS + " configurations: split the history");
     }
     choices.push(new Choice<>(call, state, change));
     chosen.set(call.number);
@@ -154,7 +154,7 @@ public final class Linearizability<S, O, R> {
     call.end.ifPresent(
         end -> {
           end.unlink();
-          answersLeft--;
+          responsesLeft--;
         });
     return true;
   }
@@ -167,16 +167,16 @@ public final class Linearizability<S, O, R> {
     call.end.ifPresent(
         end -> {
           end.relink();
-          answersLeft++;
+          responsesLeft++;
         });
     call.relink();
     return call;
   }
 
-  private void note(Point<O, R> answer) {
+  private void note(Point<O, R> response) {
     if (chosen.cardinality() >= furthest.cardinality()) {
       furthest = (BitSet) chosen.clone();
-      stuckAt = answer.number;
+      stuckAt = response.number;
     }
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 final class BrokenLineTest {
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -33,7 +33,7 @@ final class BrokenLineTest {
         Skerry admin = cluster.connect("admin")) {
       String deaf = cluster.awaitLeader(0);
       network.cutLines((_, called) -> called.equals(deaf));
-      await().atMost(PATIENCE).until(() -> !leaders(cluster).contains(deaf));
+      await().atMost(TIMEOUT).until(() -> !leaders(cluster).contains(deaf));
       network.heal();
 
       String root = cluster.awaitLeader(0);
@@ -48,15 +48,15 @@ final class BrokenLineTest {
                   NamespaceUpdate.builder()
                       .leaderSite(String.valueOf((char) ('a' + next)))
                       .build());
-      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(1).equals(home));
+      await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(1).equals(home));
 
       network.cutLines((caller, called) -> !caller.equals(bridge) && !called.equals(bridge));
-      await().atMost(PATIENCE).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
-      await().atMost(PATIENCE).until(() -> problems(admin).contains("line to " + home));
+      await().atMost(TIMEOUT).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
+      await().atMost(TIMEOUT).until(() -> problems(admin).contains("line to " + home));
       admin.files().makeDirectory("/demo/meanwhile", 0755);
 
       network.heal();
-      await().atMost(PATIENCE).until(() -> !problems(admin).contains("line to"));
+      await().atMost(TIMEOUT).until(() -> !problems(admin).contains("line to"));
     }
   }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
@@ -67,7 +67,7 @@ class FailoverTest {
         alice.files().cloneTree("/demo/clone", "/demo/clone" + i, false);
       }
       List<String> told = new ArrayList<>();
-      Consumer<CheckFinding> found =
+      Consumer<FsckFinding> found =
           finding -> {
             if (told.isEmpty()) {
               cluster.kill(cluster.awaitLeader(0));

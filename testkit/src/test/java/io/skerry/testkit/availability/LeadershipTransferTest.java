@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// A leader that receives SIGTERM transfers its leadership before it exits.
 @ExclusiveCluster
 class LeadershipTransferTest {
-  private static final int STOPS_MAX = 3;
+  private static final int MAX_STOPS = 3;
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
 
   /// The leader waits only a second for its successor, so a busy machine needs several attempts.
@@ -22,7 +22,7 @@ class LeadershipTransferTest {
     String handedOver = "group 1: handed over before the stop";
     String last = "";
     MetadataJoins.bringBack(cluster, SERVERS);
-    for (int i = 0; i < STOPS_MAX && !last.contains(handedOver); i++) {
+    for (int i = 0; i < MAX_STOPS && !last.contains(handedOver); i++) {
       String leader = cluster.awaitLeader(1);
       Path log = cluster.server(leader).log();
       int before = Files.readString(log).length();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 @Tag("e2e")
 class P1MetadataServersTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// Beside other tests, six processes that start at once on two cores may take most of a minute.
   private static final Duration RESTART = Duration.ofMinutes(2);
@@ -64,7 +64,7 @@ class P1MetadataServersTest {
         answersNearby(cluster, "far");
         String killed = giveAVoteAndKillTheLeader(cluster, admin, writers);
         cli.succeed("node", "voter", "m4");
-        await().atMost(PATIENCE).until(() -> votersOf(admin).contains("m4"));
+        await().atMost(TIMEOUT).until(() -> votersOf(admin).contains("m4"));
         assertEquals(List.of("m1", "m2", "m3", "m4"), votersOf(admin));
         admin
             .cluster()
@@ -94,7 +94,7 @@ class P1MetadataServersTest {
     String changing = "skerry_raft_voter_change_status{group=\"1\"}";
     String leader =
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(
                 () ->
                     FOUNDERS.stream()
@@ -142,7 +142,7 @@ class P1MetadataServersTest {
             .withMetadataStaleness(Duration.ofSeconds(20));
     try (Skerry reader = Skerry.connect(config)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 assertTrue(reader.files().exists("/demo"));
@@ -156,7 +156,7 @@ class P1MetadataServersTest {
     MetadataJoins.start(cluster, cli, name, "a");
     try (Skerry admin = cluster.connect("admin")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> cluster.server(name).alive() && votersOf(admin).contains(name));
     }
@@ -165,7 +165,7 @@ class P1MetadataServersTest {
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
     cli.succeed("node", "remove", name);
     ClusterNode gone = cluster.server(name);
-    await().atMost(PATIENCE).until(() -> !gone.alive());
+    await().atMost(TIMEOUT).until(() -> !gone.alive());
     assertTrue(gone.logTail().contains("was removed from the cluster"), gone::logTail);
   }
 
@@ -178,7 +178,7 @@ class P1MetadataServersTest {
   /// Those that vote in every group.
   private static List<String> votersOf(Skerry admin) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->
@@ -215,18 +215,18 @@ class P1MetadataServersTest {
 
   /// Says why the step failed last, and then what these servers have logged.
   private static void eventually(LocalCluster cluster, List<String> names, ThrowingRunnable step) {
-    AtomicReference<String> why = new AtomicReference<>("the first attempt did not end");
+    AtomicReference<String> reason = new AtomicReference<>("the first attempt did not end");
     try {
       await()
           .atMost(RESTART)
           .ignoreExceptionsMatching(
               failure -> {
-                why.set(failure.toString());
+                reason.set(failure.toString());
                 return failure instanceof IOException;
               })
           .untilAsserted(step);
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException(why.get() + cluster.logTails(names), e);
+      throw new IllegalStateException(reason.get() + cluster.logTails(names), e);
     }
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// P1 and P6 for a namespace whose group is made while the cluster runs, and whose voters move.
 @Order(1)
 class P1OwnGroupTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int GROUP = 2;
   private static final byte[] CONTENT = Contents.of(1, 300_000);
 
@@ -36,7 +36,7 @@ class P1OwnGroupTest {
   void aNewGroupIsKeptLikeTheOthersWhereverItsVotersAre() throws Exception {
     ClusterSpec spec = ClusterSpec.standard().withSites(3);
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
-        Skerry admin = Skerry.connect(cluster.config("admin", "a").withCallTimeout(PATIENCE))) {
+        Skerry admin = Skerry.connect(cluster.config("admin", "a").withCallTimeout(TIMEOUT))) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
 
       // Two miss it: one finds the group when it is back, the other fetches its chunks.
@@ -54,30 +54,30 @@ class P1OwnGroupTest {
       assertTrue(StatusPages.metric(cluster, "s3", "skerry_storage_chunks_fetched") > 0);
 
       cli.succeed("namespace", "set", "lake", "voters=m2,m3,m4");
-      await().atMost(PATIENCE).until(() -> voters(admin, GROUP), List.of("m2", "m3", "m4")::equals);
+      await().atMost(TIMEOUT).until(() -> voters(admin, GROUP), List.of("m2", "m3", "m4")::equals);
       awaitHealthy(admin);
       assertEquals(List.of("m1", "m2", "m3"), voters(admin, 1));
       assertTrue(cli.run(List.of("node", "remove", "m4")).err().contains("a voter of /lake"));
 
       // Who has no vote in group 0 leads here, and only with him is there a majority.
       cli.succeed("namespace", "set", "lake", "leader-site=far");
-      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals("m4"));
+      await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals("m4"));
       cluster.kill("m2");
       Contents.write(admin.files(), "/lake/second", CONTENT);
       cluster.kill("m4");
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().status().equals("failed"));
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
       Contents.write(admin.files(), "/demo/goes-on", CONTENT);
 
       cluster.restart("m2");
       cli.succeed("namespace", "set", "lake", "voters=default");
-      await().atMost(PATIENCE).until(() -> voters(admin, GROUP), List.of("m1", "m2", "m3")::equals);
+      await().atMost(TIMEOUT).until(() -> voters(admin, GROUP), List.of("m1", "m2", "m3")::equals);
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/lake/first"));
       assertArrayEquals(CONTENT, Contents.read(admin.files(), "/lake/second"));
     }
   }
 
   private static void awaitHealthy(Skerry admin) {
-    await().atMost(PATIENCE).until(() -> admin.cluster().health().problems(), List::isEmpty);
+    await().atMost(TIMEOUT).until(() -> admin.cluster().health().problems(), List::isEmpty);
   }
 
   private static List<String> voters(Skerry admin, int group) throws SkerryException {

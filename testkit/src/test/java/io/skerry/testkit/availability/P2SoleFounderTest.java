@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P2: a server that has begun a cluster alone does not begin it again when it has lost its data.
 class P2SoleFounderTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
 
@@ -31,7 +31,7 @@ class P2SoleFounderTest {
       cluster.stop("m1");
       Files.move(data.resolve("group-1"), directory.resolve("away"));
       cluster.restart("m1");
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> leads(cluster, 0));
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> leads(cluster, 0));
       assertFalse(leads(cluster, 1), "it has founded the group anew");
 
       cluster.stop("m1");

@@ -9,7 +9,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RenewSessionRequest;
@@ -80,7 +80,7 @@ final class ShortOutageTest {
 
   @Test
   void aSessionLastsWhileItsClientWouldWait() {
-    try (Channels channels = new Channels(cluster.config("bob", "a").tls())) {
+    try (ChannelPool channels = new ChannelPool(cluster.config("bob", "a").tls())) {
       var sessions =
           SessionServiceGrpc.newBlockingStub(
               channels.metadata(cluster.metadataServers().getFirst()).channel());

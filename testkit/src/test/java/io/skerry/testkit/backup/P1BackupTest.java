@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// the garbage of the time between was collected. Nothing unknown is deleted before an
 /// administrator says so. Of what somebody writes during the backup it has all up to one moment.
 class P1BackupTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String DELETED = "skerry_storage_chunks_deleted";
   private static final int FILES = 24;
   private static final String MEANWHILE = "/lake/meanwhile";
@@ -55,7 +55,7 @@ class P1BackupTest {
         fill(alice, admin);
         SkerryException refused =
             assertThrows(
-                SkerryException.class, () -> alice.cluster().backups().create(backup, PATIENCE));
+                SkerryException.class, () -> alice.cluster().backups().create(backup, TIMEOUT));
         assertEquals(ErrorCode.ROLE_REFUSED, refused.errorCode());
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
         acknowledged = backUpBesideAWriter(cli, admin, backup);
@@ -84,7 +84,7 @@ class P1BackupTest {
         writeAgain(alice);
         admin.cluster().backups().acceptRestored();
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .pollInterval(Duration.ofSeconds(1))
             .untilAsserted(() -> assertEquals(List.of(), subjects(admin)));
       }
@@ -160,13 +160,13 @@ class P1BackupTest {
       alice.files().delete("/demo/short" + i);
     }
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(() -> StatusPages.metric(cluster, "s1", DELETED) >= before + 3);
   }
 
   private static void assertSound(Skerry admin) throws SkerryException {
-    List<CheckFinding> findings = new ArrayList<>();
+    List<FsckFinding> findings = new ArrayList<>();
     assertTrue(admin.cluster().examine(findings::add) > FILES);
     assertEquals(List.of(), findings);
   }
@@ -179,11 +179,11 @@ class P1BackupTest {
   private static void writeAgain(Skerry alice) {
     byte[] fresh = Contents.of(77, 3_000_000);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> Contents.overwrite(alice.files(), "/demo/f0", fresh));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(() -> assertArrayEquals(fresh, Contents.read(alice.files(), "/demo/f0")));
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The volume of a metadata server is missing, or set back to a snapshot (ADR 0133).
 @Tag("e2e")
 class P1CopiedDisksTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final byte[] CONTENT = Contents.of(1, 300_000);
 
   @TempDir Path directory;
@@ -68,13 +68,13 @@ class P1CopiedDisksTest {
       }
     }
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(() -> ByteBuffer.wrap(Files.readAllBytes(mark)).getLong() > 200);
   }
 
-  private static void assertRefused(ClusterNode server, String why) {
+  private static void assertRefused(ClusterNode server, String reason) {
     String said = server.startRefused().error().toString();
-    assertTrue(said.contains(why), said);
+    assertTrue(said.contains(reason), said);
   }
 }

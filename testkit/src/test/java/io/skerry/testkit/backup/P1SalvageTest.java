@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.metadata.server.Main;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -69,7 +69,7 @@ class P1SalvageTest {
         assertArrayEquals(content(i), Contents.read(admin.files(), "/demo/f" + i));
       }
       admin.files().rename("/demo/f0", "/demo/renamed", false);
-      List<CheckFinding> findings = new ArrayList<>();
+      List<FsckFinding> findings = new ArrayList<>();
       assertTrue(admin.cluster().examine(findings::add) > FILES);
       assertEquals(List.of(), findings);
     }
@@ -96,9 +96,9 @@ class P1SalvageTest {
     return hashes;
   }
 
-  private static void assertRefused(String why, Executable attempt) {
+  private static void assertRefused(String reason, Executable attempt) {
     String said = assertThrows(IOException.class, attempt).toString();
-    assertTrue(said.contains(why), said);
+    assertTrue(said.contains(reason), said);
   }
 
   private static void write(Skerry client, int from, int to) throws IOException {

@@ -11,7 +11,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.LocalClusterException;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.ServerRole;
@@ -80,7 +80,7 @@ class StandaloneTest {
                   HealthReport report = admin.cluster().health();
                   assertEquals(List.of(), report.problems());
                   assertEquals(List.of(), report.warnings());
-                  assertEquals(0, report.debts());
+                  assertEquals(0, report.missingReplicas());
                 });
       }
       cli().succeed("ls", "/data"); // discovers the new metadata servers
@@ -128,9 +128,9 @@ class StandaloneTest {
     assertRefused(
         "--host 127.0.0.1",
         new Options(Optional.of("127.0.0.2"), Optional.empty(), Optional.empty(), false));
-    Path description = Files.move(folder().resolve("cluster.yaml"), home.resolve("saved"));
+    Path description = Files.move(dir().resolve("cluster.yaml"), home.resolve("saved"));
     assertRefused("not empty", STORED);
-    Files.move(description, folder().resolve("cluster.yaml"));
+    Files.move(description, dir().resolve("cluster.yaml"));
     try (StandaloneServer server = open(STORED);
         Skerry admin = connect()) {
       server.start();
@@ -143,16 +143,16 @@ class StandaloneTest {
     try (ServerSocket busy = new ServerSocket(ports.next(), 1, InetAddress.getLoopbackAddress())) {
       assertRefused("--port", onPort(busy.getLocalPort()));
     }
-    assertFalse(Files.exists(folder().resolve("cluster.yaml")));
+    assertFalse(Files.exists(dir().resolve("cluster.yaml")));
   }
 
   @Test
   void aPreReleaseDirectoryIsRefusedAndLeftUnchanged() throws IOException {
-    Path file = Files.createDirectories(folder()).resolve("cluster.yaml");
+    Path file = Files.createDirectories(dir()).resolve("cluster.yaml");
     Files.writeString(file, "cluster: old\n");
     assertRefused("incompatible version", STORED);
     assertEquals("cluster: old\n", Files.readString(file));
-    try (var entries = Files.list(folder())) {
+    try (var entries = Files.list(dir())) {
       assertEquals(List.of(file), entries.toList());
     }
   }
@@ -173,7 +173,7 @@ class StandaloneTest {
             "--port=" + ports.next(),
             "--join-port=" + ports.next(),
             "--status-port=" + ports.next(),
-            "--master-key=" + folder().resolve("keys/master.key"));
+            "--master-key=" + dir().resolve("keys/master.key"));
     InProcessServer server = new InProcessServer(home.resolve(name + "/conf/" + role + ".yaml"));
     server.start(ServerRole.of(role));
     joined.add(server);
@@ -184,7 +184,7 @@ class StandaloneTest {
     return Contents.of(number, 1 + number * number * 1_000);
   }
 
-  private Path folder() {
+  private Path dir() {
     return home.resolve(".skerry");
   }
 
@@ -193,7 +193,7 @@ class StandaloneTest {
   }
 
   private Skerry connect() {
-    return Skerry.connect(new LocalFile(folder()).profile().clientConfig(Optional.empty()));
+    return Skerry.connect(new LocalClusterFile(dir()).profile().clientConfig(Optional.empty()));
   }
 
   private static Options onPort(int port) {
@@ -201,7 +201,7 @@ class StandaloneTest {
   }
 
   private StandaloneServer open(Options options) throws IOException {
-    var cluster = new io.skerry.localcluster.LocalCluster(new LocalLayout(folder()));
+    var cluster = new io.skerry.localcluster.LocalCluster(new LocalLayout(dir()));
     return new StandaloneServer(cluster, options, failures::add);
   }
 }

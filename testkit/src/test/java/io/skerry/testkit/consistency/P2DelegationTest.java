@@ -40,13 +40,13 @@ import org.junit.jupiter.api.Test;
 class P2DelegationTest {
   private static final int DATA_GROUP = 1;
   private static final long CACHE_BYTES = 8 << 20;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// One lease of 600 ms and what a busy machine or an election adds; far less than a session's.
-  private static final long WAIT_MILLIS_MAX = 10_000;
+  private static final long MAX_WAIT_MILLIS = 10_000;
 
   /// Of what a stall of the machine or an election may spoil.
-  private static final int TRIES_MAX = 3;
+  private static final int MAX_TRIES = 3;
 
   private static LocalCluster cluster;
 
@@ -75,7 +75,7 @@ class P2DelegationTest {
   private static void awaitKept(Skerry client, Callable<?> look) {
     long before = client.metadataCache().hits();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
@@ -92,7 +92,7 @@ class P2DelegationTest {
       create(one, "/demo/both/f");
       // Nothing is asked back from a client whose lease a stall has ended.
       for (int i = 0; i < 4 || !recalled(one) || !recalled(other); i++) {
-        assertTrue(i < 4 * TRIES_MAX, "nothing is asked back");
+        assertTrue(i < 4 * MAX_TRIES, "nothing is asked back");
         Skerry writer = i % 2 == 0 ? one : other;
         awaitKept(one, "/demo/both/f");
         awaitKept(other, "/demo/both/f");
@@ -135,7 +135,7 @@ class P2DelegationTest {
   @Test
   void aServerNearByAnswersWhatMayBeOldWithoutTheOthers() throws SkerryException {
     for (int tries = 1; !answersNearBy("/demo/near" + tries); tries++) {
-      assertTrue(tries < TRIES_MAX, "the server near by never answers alone");
+      assertTrue(tries < MAX_TRIES, "the server near by never answers alone");
     }
   }
 
@@ -155,7 +155,7 @@ class P2DelegationTest {
       create(reader, directory + "/own");
       create(reader, directory + "/f");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 assertTrue(reader.files().exists(directory + "/own"), "it has made it itself");
@@ -205,7 +205,7 @@ class P2DelegationTest {
         Skerry other = keeping()) {
       Contents.write(one.files(), "/demo/content", Contents.of(1, 300_000));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(20))
           .until(
               () -> {
@@ -237,7 +237,7 @@ class P2DelegationTest {
       writer.files().setMode("/demo/lonely", 0601);
       long changed = System.nanoTime();
       long waited = Duration.ofNanos(changed - began).toMillis();
-      assertTrue(waited < WAIT_MILLIS_MAX, () -> "the change took " + waited + " ms");
+      assertTrue(waited < MAX_WAIT_MILLIS, () -> "the change took " + waited + " ms");
       for (Look look : looks.get()) {
         if (look.mode() != 0601) {
           assertTrue(look.began() < changed, "an old answer after the change");
@@ -296,9 +296,9 @@ class P2DelegationTest {
           writer.files().setMode("/demo/asleep", mode);
           long changed = System.nanoTime();
           long waited = Duration.ofNanos(changed - began).toMillis();
-          assertTrue(waited < WAIT_MILLIS_MAX, () -> "the change took " + waited + " ms");
+          assertTrue(waited < MAX_WAIT_MILLIS, () -> "the change took " + waited + " ms");
           signal(onlooker, "CONT");
-          await().atMost(PATIENCE).until(() -> last(lines).began() > changed);
+          await().atMost(TIMEOUT).until(() -> last(lines).began() > changed);
           for (String line : lines) {
             Look look = parse(line);
             assertTrue(look.began() < changed || look.mode() == mode, () -> "old: " + line);
@@ -338,7 +338,7 @@ class P2DelegationTest {
   /// Waits until the last looks came from memory.
   private static void awaitHits(ConcurrentLinkedQueue<String> lines) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !lines.isEmpty() && hits(lines, lines.size()) - hits(lines, 1) > 20);
     lines.clear();
   }

@@ -7,7 +7,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
@@ -59,7 +59,7 @@ class P2KeptFilesTest {
   }
 
   private boolean known(String name) throws SkerryException {
-    return KeptFiles.of(bob.files()).stat(at(name)).isPresent();
+    return CachedFiles.of(bob.files()).stat(at(name)).isPresent();
   }
 
   private boolean listedAndKnown(String name) throws SkerryException {
@@ -68,10 +68,11 @@ class P2KeptFilesTest {
 
   /// Neither the entry nor the open outlasts the change.
   private void ends(String name, Executable change) throws Throwable {
-    AtomicReference<KeptFiles.OpenedAhead> opened = new AtomicReference<>();
+    AtomicReference<CachedFiles.OpenedAhead> opened = new AtomicReference<>();
     eventually(
         () -> {
-          KeptFiles.OpenedAhead ahead = KeptFiles.of(bob.files()).openAhead(at(name)).orElseThrow();
+          CachedFiles.OpenedAhead ahead =
+              CachedFiles.of(bob.files()).openAhead(at(name)).orElseThrow();
           ahead.reader().close();
           opened.set(ahead);
           return listedAndKnown(name) && ahead.current().getAsBoolean();
@@ -85,7 +86,7 @@ class P2KeptFilesTest {
   void entriesAreFetchedAheadFromAnyName() throws Exception {
     eventually(
         () -> {
-          KeptFiles.of(bob.files()).listAhead(directory, "b", 2);
+          CachedFiles.of(bob.files()).listAhead(directory, "b", 2);
           return known("c") && known("d");
         });
     assertFalse(known("b") || known("e"));

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// P2 for clients that are not asked back for their own changes (ADR 0087).
 @ExtendWith(SharedCluster.class)
 class P2OwnChangesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final AtomicInteger numbers = new AtomicInteger();
   private final Skerry one;
@@ -51,7 +51,7 @@ class P2OwnChangesTest {
 
   private static boolean found(Skerry client, String path) throws SkerryException {
     try {
-      return KeptFiles.of(client.files()).find(path).status().links() > 0;
+      return CachedFiles.of(client.files()).find(path).status().links() > 0;
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -67,7 +67,7 @@ class P2OwnChangesTest {
   /// Makes names as a mount does, until one of them has cost neither a question nor a recall.
   private void awaitKnown(String directory) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
@@ -106,16 +106,16 @@ class P2OwnChangesTest {
   void whatIsRemovedIsGivenBackWithTheRequest() throws SkerryException {
     one.files().makeDirectory("/demo/own-removals", 0755);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               String path = "/demo/own-removals/" + numbers.incrementAndGet();
               create(one, path);
               await()
-                  .atMost(PATIENCE)
+                  .atMost(TIMEOUT)
                   .until(
                       () ->
-                          KeptFiles.of(one.files()).find(path).untilNanos() - System.nanoTime()
+                          CachedFiles.of(one.files()).find(path).untilNanos() - System.nanoTime()
                               > 0);
               long recalls = one.metadataCache().recalls();
               one.files().delete(path);
@@ -131,12 +131,12 @@ class P2OwnChangesTest {
     String directory = "/demo/own-followed-" + opened;
     one.files().makeDirectory(directory, 0755);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               String path = directory + "/" + numbers.incrementAndGet();
               create(one, path);
-              await().atMost(PATIENCE).until(() -> fromMemory(path, opened));
+              await().atMost(TIMEOUT).until(() -> fromMemory(path, opened));
               long recalls = one.metadataCache().recalls();
               one.files().rename(path, path + "-moved", false);
               assertThrows(SkerryException.class, () -> fromMemory(path, opened));
@@ -149,7 +149,7 @@ class P2OwnChangesTest {
     if (opened) {
       one.files().open(path).close();
     } else {
-      one.files().stat(path, Links.FOLLOW);
+      one.files().stat(path, LinkPolicy.FOLLOW);
     }
     return one.metadataCache().hits() > hits;
   }

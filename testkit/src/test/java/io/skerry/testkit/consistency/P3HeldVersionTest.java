@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class P3HeldVersionTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int HOLD_MILLIS = 5_000;
 
   /// One chunk each, which storage nodes keep as a file of its own and drop whole.
@@ -127,12 +127,12 @@ class P3HeldVersionTest {
     try (MountProcess mount =
             MountProcess.start(
                 cluster, "alice", "/demo", directory.resolve("mount"), directory.resolve("home"));
-        RandomAccessFile file = new RandomAccessFile(mount.folder() + "/database", "rw")) {
+        RandomAccessFile file = new RandomAccessFile(mount.dir() + "/database", "rw")) {
       for (int version = 0; version < 2; version++) {
         file.seek(0);
         file.write(Contents.of(version, LENGTH));
         file.getFD().sync();
-        Files.newInputStream(mount.folder().resolve("database")).close();
+        Files.newInputStream(mount.dir().resolve("database")).close();
       }
       awaitLargeChunks(cluster, 1);
     }
@@ -158,7 +158,7 @@ class P3HeldVersionTest {
   private static void awaitLargeChunks(LocalCluster cluster, long expected) {
     for (String node : List.of("s1", "s2", "s3")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> assertEquals(expected, Math.round(storedBytes(cluster, node) / LENGTH), node));
     }
@@ -168,7 +168,7 @@ class P3HeldVersionTest {
       throws IOException, InterruptedException {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI metrics = URI.create("http://" + cluster.statusAddress(node) + "/metrics");
-      HttpRequest request = HttpRequest.newBuilder(metrics).timeout(PATIENCE).build();
+      HttpRequest request = HttpRequest.newBuilder(metrics).timeout(TIMEOUT).build();
       String page = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
       Matcher line = BYTES.matcher(page);
       assertTrue(line.find(), page);

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// outcome.
 @ExtendWith(PrivateCluster.class)
 class P8ExactlyOnceTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static LocalCluster cluster;
 
@@ -138,7 +138,7 @@ class P8ExactlyOnceTest {
 
   /// Asks one server after the other until one leads; every other refusal is the caller's.
   private static <T> T onLeader(Function<ManagedChannel, T> call) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       for (String address : cluster.metadataServers()) {
         ManagedChannel channel = channel(address);

@@ -64,15 +64,15 @@ class DoorContractTest {
 
   /// The client library.
   @Nested
-  class Library extends StrangerContract {
+  class Library extends MultiUserContract {
     @Override
-    protected Door make(String directory) throws Exception {
+    protected FileSystemAdapter make(String directory) throws Exception {
       alice.files().makeDirectory("/demo/doors/library/" + directory, 0755);
       return new LibraryDoor(alice.files(), "/demo/doors/library/" + directory);
     }
 
     @Override
-    protected Door stranger(String directory) {
+    protected FileSystemAdapter stranger(String directory) {
       return new LibraryDoor(bob.files(), "/demo/doors/library/" + directory);
     }
 
@@ -89,14 +89,14 @@ class DoorContractTest {
 
   /// The provider of `java.nio.file`.
   @Nested
-  class Nio extends StrangerContract {
+  class Nio extends MultiUserContract {
     @Override
-    protected Door make(String directory) throws Exception {
+    protected FileSystemAdapter make(String directory) throws Exception {
       return new PathDoor(Files.createDirectory(alicePaths.getPath("/demo/doors/nio", directory)));
     }
 
     @Override
-    protected Door stranger(String directory) {
+    protected FileSystemAdapter stranger(String directory) {
       return new PathDoor(bobPaths.getPath("/demo/doors/nio", directory));
     }
 
@@ -142,7 +142,7 @@ class DoorContractTest {
     private Path disk = Path.of("");
 
     @Override
-    protected Door make(String directory) throws Exception {
+    protected FileSystemAdapter make(String directory) throws Exception {
       return new PathDoor(Files.createDirectory(disk.resolve(directory)));
     }
 

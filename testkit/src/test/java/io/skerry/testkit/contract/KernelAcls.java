@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /// Access control lists as the extended attributes of Linux, which Java cannot reach.
 ///
 /// @param numbers of users, by their names
-record KernelAcls(Path root, Map<String, Integer> numbers) implements AclDoor {
+record KernelAcls(Path root, Map<String, Integer> numbers) implements AclAdapter {
   private static final String SET =
       """
       users = [(2, int(word.split(':')[1]), int(word.split(':')[0])) for word in sys.argv[3:]]
@@ -30,14 +30,15 @@ record KernelAcls(Path root, Map<String, Integer> numbers) implements AclDoor {
       """;
 
   @Override
-  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights)
+      throws AdapterException {
     List<String> command = command(SET, path, scope);
     rights.forEach((user, his) -> command.add(numbers.get(user) + ":" + his));
     PathDoor.doing(() -> said(command));
   }
 
   @Override
-  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
+  public Map<String, Integer> users(String path, Scope scope) throws AdapterException {
     return PathDoor.call(() -> said(command(GET, path, scope)))
         .lines()
         .map(line -> line.split(":", 2))

@@ -1,20 +1,20 @@
 package io.skerry.testkit.contract;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes.Existing;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.contract.DoorException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Trouble;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 
 /// The client library as a door.
 record LibraryDoor(FileSystem files, String root)
-    implements Door, LinkDoor, AttributeDoor, AclDoor {
+    implements FileSystemAdapter, LinkAdapter, AttributeAdapter, AclAdapter {
   private String at(String path) {
     return path.startsWith("/") ? path : root + '/' + path;
   }
@@ -36,13 +36,13 @@ record LibraryDoor(FileSystem files, String root)
     T run() throws IOException;
   }
 
-  private static <T> T call(Call<T> call) throws DoorException {
+  private static <T> T call(Call<T> call) throws AdapterException {
     try {
       return call.run();
     } catch (SkerryException e) {
-      throw new DoorException(trouble(e.errorCode()), e);
+      throw new AdapterException(trouble(e.errorCode()), e);
     } catch (IOException e) {
-      throw new DoorException(Trouble.OTHER, e);
+      throw new AdapterException(Trouble.OTHER, e);
     }
   }
 
@@ -50,7 +50,7 @@ record LibraryDoor(FileSystem files, String root)
     void run() throws IOException;
   }
 
-  private static void doing(Action action) throws DoorException {
+  private static void doing(Action action) throws AdapterException {
     boolean _ =
         call(
             () -> {
@@ -79,7 +79,7 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public OpenFile open(String path, Mode mode) throws DoorException {
+  public OpenFile open(String path, Mode mode) throws AdapterException {
     CreateOptions made = CreateOptions.defaults();
     return switch (mode) {
       case READ -> new Reading(call(() -> files.open(at(path))));
@@ -91,13 +91,13 @@ record LibraryDoor(FileSystem files, String root)
     };
   }
 
-  private OpenFile edit(String path, CreateOptions options) throws DoorException {
+  private OpenFile edit(String path, CreateOptions options) throws AdapterException {
     return new Editing(call(() -> files.edit(at(path), options)));
   }
 
   private record Reading(FileReader reader) implements OpenFile {
     @Override
-    public byte[] read(long position, int length) throws DoorException {
+    public byte[] read(long position, int length) throws AdapterException {
       byte[] bytes = new byte[length];
       int count = call(() -> reader.read(position, bytes, 0, length));
       return Arrays.copyOf(bytes, Math.max(0, count));
@@ -139,51 +139,52 @@ record LibraryDoor(FileSystem files, String root)
 
   private record Editing(FileEditor editor) implements OpenFile {
     @Override
-    public byte[] read(long position, int length) throws DoorException {
+    public byte[] read(long position, int length) throws AdapterException {
       byte[] bytes = new byte[length];
       int count = call(() -> editor.read(position, bytes, 0, length));
       return Arrays.copyOf(bytes, Math.max(0, count));
     }
 
     @Override
-    public void write(long position, byte[] bytes) throws DoorException {
+    public void write(long position, byte[] bytes) throws AdapterException {
       doing(() -> editor.write(position, bytes, 0, bytes.length));
     }
 
     @Override
-    public long size() throws DoorException {
+    public long size() throws AdapterException {
       return call(editor::size);
     }
 
     @Override
-    public void truncate(long size) throws DoorException {
+    public void truncate(long size) throws AdapterException {
       doing(() -> editor.truncate(size));
     }
 
     @Override
-    public void sync() throws DoorException {
+    public void sync() throws AdapterException {
       doing(editor::sync);
     }
 
     @Override
-    public Optional<Lock> tryLock(long position, long length, boolean shared) throws DoorException {
+    public Optional<Lock> tryLock(long position, long length, boolean shared)
+        throws AdapterException {
       LockSpec wanted =
           shared ? LockSpec.shared(position, length) : LockSpec.exclusive(position, length);
       return call(() -> editor.tryLock(wanted)).map(Editing::granted);
     }
 
     @Override
-    public Lock lock() throws DoorException {
+    public Lock lock() throws AdapterException {
       try {
         return granted(
             editor
                 .lock(LockSpec.exclusive(0, Long.MAX_VALUE), Duration.ofMinutes(1))
                 .orElseThrow());
       } catch (SkerryException e) {
-        throw new DoorException(trouble(e.errorCode()), e);
+        throw new AdapterException(trouble(e.errorCode()), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new DoorException(Trouble.OTHER, e);
+        throw new AdapterException(Trouble.OTHER, e);
       }
     }
 
@@ -192,23 +193,23 @@ record LibraryDoor(FileSystem files, String root)
     }
 
     @Override
-    public void close() throws DoorException {
+    public void close() throws AdapterException {
       doing(editor::close);
     }
   }
 
   @Override
-  public void makeDirectory(String path) throws DoorException {
+  public void makeDirectory(String path) throws AdapterException {
     doing(() -> files.makeDirectory(at(path), 0755));
   }
 
   @Override
-  public List<String> list(String path) throws DoorException {
+  public List<String> list(String path) throws AdapterException {
     return call(() -> files.list(at(path)).toList().stream().map(FileStatus::name).toList());
   }
 
   @Override
-  public void delete(String path) throws DoorException {
+  public void delete(String path) throws AdapterException {
     boolean directory = call(() -> files.stat(at(path)).isDirectory());
     doing(
         () -> {
@@ -221,18 +222,18 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public void rename(String source, String target, boolean replace) throws DoorException {
+  public void rename(String source, String target, boolean replace) throws AdapterException {
     doing(() -> files.rename(at(source), at(target), replace));
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws DoorException {
+  public void renameAtOnce(String source, String target) throws AdapterException {
     rename(source, target, /* replace= */ true);
   }
 
   @Override
-  public void copy(String source, String target, boolean replace) throws DoorException {
-    FileStatus original = call(() -> files.stat(at(source), Links.FOLLOW));
+  public void copy(String source, String target, boolean replace) throws AdapterException {
+    FileStatus original = call(() -> files.stat(at(source), LinkPolicy.FOLLOW));
     if (replace) {
       delete(target);
     }
@@ -240,42 +241,43 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public LinkDoor links() {
+  public LinkAdapter links() {
     return this;
   }
 
   @Override
-  public AttributeDoor attributes() {
+  public AttributeAdapter attributes() {
     return this;
   }
 
   @Override
-  public AclDoor acls() {
+  public AclAdapter acls() {
     return this;
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws DoorException {
+  public void makeSymbolic(String link, String target) throws AdapterException {
     doing(() -> files.createSymbolicLink(at(link), target));
   }
 
   @Override
-  public String target(String link) throws DoorException {
+  public String target(String link) throws AdapterException {
     FileStatus status = call(() -> files.stat(at(link)));
     return status
         .linkTarget()
         .orElseThrow(
-            () -> new DoorException(Trouble.NOT_A_LINK, new IllegalArgumentException(link)));
+            () -> new AdapterException(Trouble.NOT_A_LINK, new IllegalArgumentException(link)));
   }
 
   @Override
-  public void makeHard(String link, String existing) throws DoorException {
+  public void makeHard(String link, String existing) throws AdapterException {
     doing(() -> files.createLink(at(link), at(existing)));
   }
 
   @Override
-  public Status status(String path, boolean follow) throws DoorException {
-    FileStatus found = call(() -> files.stat(at(path), follow ? Links.FOLLOW : Links.KEEP));
+  public Status status(String path, boolean follow) throws AdapterException {
+    FileStatus found =
+        call(() -> files.stat(at(path), follow ? LinkPolicy.FOLLOW : LinkPolicy.KEEP));
     Kind kind =
         switch (found.type()) {
           case REGULAR -> Kind.FILE;
@@ -287,49 +289,50 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public void setMode(String path, int mode) throws DoorException {
+  public void setMode(String path, int mode) throws AdapterException {
     doing(() -> files.setMode(at(path), mode));
   }
 
   @Override
-  public String owner(String path) throws DoorException {
-    return call(() -> files.stat(at(path), Links.FOLLOW).owner());
+  public String owner(String path) throws AdapterException {
+    return call(() -> files.stat(at(path), LinkPolicy.FOLLOW).owner());
   }
 
   @Override
-  public void setOwner(String path, String owner) throws DoorException {
-    doing(() -> files.setOwner(at(path), Optional.of(owner), Optional.empty(), Links.FOLLOW));
+  public void setOwner(String path, String owner) throws AdapterException {
+    doing(() -> files.setOwner(at(path), Optional.of(owner), Optional.empty(), LinkPolicy.FOLLOW));
   }
 
   @Override
-  public void setModified(String path, Instant time) throws DoorException {
-    doing(() -> files.setTimes(at(path), Optional.empty(), Optional.of(time), Links.FOLLOW));
+  public void setModified(String path, Instant time) throws AdapterException {
+    doing(() -> files.setTimes(at(path), Optional.empty(), Optional.of(time), LinkPolicy.FOLLOW));
   }
 
   @Override
-  public List<String> names(String path) throws DoorException {
+  public List<String> names(String path) throws AdapterException {
     return call(() -> files.attributes().list(at(path))).stream()
         .map(name -> name.substring("user.".length()))
         .toList();
   }
 
   @Override
-  public byte[] get(String path, String name) throws DoorException {
+  public byte[] get(String path, String name) throws AdapterException {
     return call(() -> files.attributes().get(at(path), "user." + name));
   }
 
   @Override
-  public void set(String path, String name, byte[] value) throws DoorException {
+  public void set(String path, String name, byte[] value) throws AdapterException {
     doing(() -> files.attributes().set(at(path), "user." + name, value, Existing.ANY));
   }
 
   @Override
-  public void remove(String path, String name) throws DoorException {
+  public void remove(String path, String name) throws AdapterException {
     doing(() -> files.attributes().remove(at(path), "user." + name));
   }
 
   @Override
-  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights)
+      throws AdapterException {
     List<AclEntry> list = entries(rights);
     if (scope == Scope.ACCESS) {
       doing(() -> files.attributes().setAcl(at(path), list));
@@ -351,8 +354,8 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
-    AccessLists lists = call(() -> files.attributes().acl(at(path)));
+  public Map<String, Integer> users(String path, Scope scope) throws AdapterException {
+    FileAcls lists = call(() -> files.attributes().acl(at(path)));
     List<AclEntry> list = scope == Scope.ACCESS ? lists.access() : lists.defaults();
     return list.stream()
         .filter(entry -> entry.tag() == Tag.USER)

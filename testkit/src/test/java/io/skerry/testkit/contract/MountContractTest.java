@@ -62,25 +62,25 @@ class MountContractTest {
 
   /// The kernel's way to the files.
   @Nested
-  class Mounted extends StrangerContract {
+  class Mounted extends MultiUserContract {
     @Override
-    protected Door make(String name) throws Exception {
-      Path made = alice.orElseThrow().folder().resolve(name);
+    protected FileSystemAdapter make(String name) throws Exception {
+      Path made = alice.orElseThrow().dir().resolve(name);
       return at(Files.createDirectory(made));
     }
 
     @Override
-    protected Door stranger(String name) {
-      return at(bob.orElseThrow().folder().resolve(name));
+    protected FileSystemAdapter stranger(String name) {
+      return at(bob.orElseThrow().dir().resolve(name));
     }
 
-    private Door at(Path directory) {
+    private FileSystemAdapter at(Path directory) {
       return new PathDoor(directory, new KernelAcls(directory, numbers));
     }
 
     @Override
     protected String elsewhere() {
-      return other.orElseThrow().folder().toString();
+      return other.orElseThrow().dir().toString();
     }
 
     @Override

@@ -315,13 +315,13 @@ abstract class NioChannels {
   private static final class Completion
       implements CompletionHandler<Integer, CompletableFuture<Integer>> {
     @Override
-    public void completed(Integer count, CompletableFuture<Integer> answer) {
-      answer.complete(count);
+    public void completed(Integer count, CompletableFuture<Integer> response) {
+      response.complete(count);
     }
 
     @Override
-    public void failed(Throwable failure, CompletableFuture<Integer> answer) {
-      answer.completeExceptionally(failure);
+    public void failed(Throwable failure, CompletableFuture<Integer> response) {
+      response.completeExceptionally(failure);
     }
   }
 

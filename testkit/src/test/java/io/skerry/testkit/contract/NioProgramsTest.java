@@ -86,8 +86,8 @@ class NioProgramsTest {
 
   @Test
   void luceneKeepsAnIndex() throws Exception {
-    Path folder = root.resolve("index");
-    try (Directory directory = new NIOFSDirectory(folder, NativeFSLockFactory.INSTANCE)) {
+    Path dir = root.resolve("index");
+    try (Directory directory = new NIOFSDirectory(dir, NativeFSLockFactory.INSTANCE)) {
       try (IndexWriter writer = writer(directory)) {
         for (int number = 0; number < 3000; number++) {
           writer.addDocument(document(number));
@@ -95,7 +95,7 @@ class NioProgramsTest {
             writer.commit();
           }
         }
-        try (Directory second = new NIOFSDirectory(bob.getPath(folder.toString()))) {
+        try (Directory second = new NIOFSDirectory(bob.getPath(dir.toString()))) {
           assertEquals(3000, found(second, "text", "all"));
         }
         assertThrows(LockObtainFailedException.class, () -> writer(directory).close());
@@ -106,7 +106,7 @@ class NioProgramsTest {
       assertEquals(0, found(directory, "id", "7"));
       assertEquals(1, found(directory, "id", "2998"));
     }
-    try (Directory again = new NIOFSDirectory(folder);
+    try (Directory again = new NIOFSDirectory(dir);
         CheckIndex check = new CheckIndex(again)) {
       assertTrue(check.checkIndex().clean);
     }
@@ -134,8 +134,8 @@ class NioProgramsTest {
   void commonsIoCopiesComparesAndRemovesTrees() throws Exception {
     Path tree = Files.createDirectories(root.resolve("tree"));
     for (int number = 0; number < 20; number++) {
-      Path folder = Files.createDirectories(tree.resolve("folder" + number % 4 + "/deeper"));
-      Files.writeString(folder.resolve("file" + number), "content " + number);
+      Path dir = Files.createDirectories(tree.resolve("folder" + number % 4 + "/deeper"));
+      Files.writeString(dir.resolve("file" + number), "content " + number);
     }
     Path copy = root.resolve("copy");
 
@@ -165,14 +165,14 @@ class NioProgramsTest {
 
   @Test
   void anOpenDirectoryStaysTheSame() throws Exception {
-    Path folder = root.resolve("open");
-    Files.createDirectories(folder.resolve("inner"));
-    Files.writeString(folder.resolve("file"), "right");
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder)) {
+    Path dir = root.resolve("open");
+    Files.createDirectories(dir.resolve("inner"));
+    Files.writeString(dir.resolve("file"), "right");
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(dir)) {
       SecureDirectoryStream<Path> open = (SecureDirectoryStream<Path>) stream;
-      Files.move(folder, root.resolve("moved"));
-      Files.createDirectory(folder);
-      Files.writeString(folder.resolve("file"), "wrong");
+      Files.move(dir, root.resolve("moved"));
+      Files.createDirectory(dir);
+      Files.writeString(dir.resolve("file"), "wrong");
 
       assertEquals("right", read(open, "file"));
       assertEquals(
@@ -186,14 +186,14 @@ class NioProgramsTest {
       try (SecureDirectoryStream<Path> inner = open.newDirectoryStream(alice.getPath("inner"))) {
         List<String> names = new ArrayList<>();
         inner.forEach(path -> names.add(path.toString()));
-        assertEquals(List.of(folder + "/inner/taken"), names);
+        assertEquals(List.of(dir + "/inner/taken"), names);
         inner.deleteFile(alice.getPath("taken"));
       }
       open.deleteDirectory(alice.getPath("inner"));
       assertThrows(NoSuchFileException.class, () -> read(open, "file"));
       assertThrows(FileSystemException.class, () -> read(open, "../moved/file"));
     }
-    assertEquals("wrong", Files.readString(folder.resolve("file")));
+    assertEquals("wrong", Files.readString(dir.resolve("file")));
     try (Stream<Path> left = Files.list(root.resolve("moved"))) {
       assertEquals(0, left.count());
     }

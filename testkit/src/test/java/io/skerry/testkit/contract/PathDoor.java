@@ -1,6 +1,6 @@
 package io.skerry.testkit.contract;
 
-import io.skerry.testkit.contract.DoorException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Trouble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +37,8 @@ import java.util.Set;
 /// Any provider of `java.nio.file` as a door.
 ///
 /// @param acls of the same directory; not every provider has a view of them
-record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoor {
+record PathDoor(Path root, AclAdapter acls)
+    implements FileSystemAdapter, LinkAdapter, AttributeAdapter {
   private static final CopyOption[] REPLACING = {StandardCopyOption.REPLACE_EXISTING};
   private static final CopyOption[] PLAIN = {};
 
@@ -62,11 +63,11 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     this(root, new ViewAcls(root));
   }
 
-  private Path at(String path) throws DoorException {
+  private Path at(String path) throws AdapterException {
     try {
       return path.isEmpty() ? root : root.resolve(path);
     } catch (InvalidPathException e) {
-      throw new DoorException(Trouble.INVALID, e);
+      throw new AdapterException(Trouble.INVALID, e);
     }
   }
 
@@ -74,13 +75,13 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     T run() throws IOException;
   }
 
-  static <T> T call(Call<T> call) throws DoorException {
+  static <T> T call(Call<T> call) throws AdapterException {
     try {
       return call.run();
-    } catch (DoorException e) {
+    } catch (AdapterException e) {
       throw e;
     } catch (IOException e) {
-      throw new DoorException(trouble(e), e);
+      throw new AdapterException(trouble(e), e);
     }
   }
 
@@ -88,7 +89,7 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     void run() throws IOException;
   }
 
-  static void doing(Action action) throws DoorException {
+  static void doing(Action action) throws AdapterException {
     boolean _ =
         call(
             () -> {
@@ -118,7 +119,7 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
   }
 
   @Override
-  public OpenFile open(String path, Mode mode) throws DoorException {
+  public OpenFile open(String path, Mode mode) throws AdapterException {
     Path file = at(path);
     return new Channel(call(() -> FileChannel.open(file, options(mode))));
   }
@@ -139,7 +140,7 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
 
   private record Channel(FileChannel channel) implements OpenFile {
     @Override
-    public byte[] read(long position, int length) throws DoorException {
+    public byte[] read(long position, int length) throws AdapterException {
       ByteBuffer buffer = ByteBuffer.allocate(length);
       return call(
           () -> {
@@ -153,7 +154,7 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     }
 
     @Override
-    public void write(long position, byte[] bytes) throws DoorException {
+    public void write(long position, byte[] bytes) throws AdapterException {
       ByteBuffer buffer = ByteBuffer.wrap(bytes);
       doing(
           () -> {
@@ -164,28 +165,29 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     }
 
     @Override
-    public long size() throws DoorException {
+    public long size() throws AdapterException {
       return call(channel::size);
     }
 
     @Override
-    public void truncate(long size) throws DoorException {
+    public void truncate(long size) throws AdapterException {
       doing(() -> channel.truncate(size));
     }
 
     @Override
-    public void sync() throws DoorException {
+    public void sync() throws AdapterException {
       doing(() -> channel.force(true));
     }
 
     @Override
-    public Optional<Lock> tryLock(long position, long length, boolean shared) throws DoorException {
+    public Optional<Lock> tryLock(long position, long length, boolean shared)
+        throws AdapterException {
       return call(() -> Optional.ofNullable(channel.tryLock(position, length, shared)))
           .map(Channel::granted);
     }
 
     @Override
-    public Lock lock() throws DoorException {
+    public Lock lock() throws AdapterException {
       return granted(call(channel::lock));
     }
 
@@ -194,18 +196,18 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
     }
 
     @Override
-    public void close() throws DoorException {
+    public void close() throws AdapterException {
       doing(channel::close);
     }
   }
 
   @Override
-  public void makeDirectory(String path) throws DoorException {
+  public void makeDirectory(String path) throws AdapterException {
     doing(() -> Files.createDirectory(at(path)));
   }
 
   @Override
-  public List<String> list(String path) throws DoorException {
+  public List<String> list(String path) throws AdapterException {
     return call(
         () -> {
           List<String> names = new ArrayList<>();
@@ -217,53 +219,53 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
   }
 
   @Override
-  public void delete(String path) throws DoorException {
+  public void delete(String path) throws AdapterException {
     doing(() -> Files.delete(at(path)));
   }
 
   @Override
-  public void rename(String source, String target, boolean replace) throws DoorException {
+  public void rename(String source, String target, boolean replace) throws AdapterException {
     doing(() -> Files.move(at(source), at(target), replace ? REPLACING : PLAIN));
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws DoorException {
+  public void renameAtOnce(String source, String target) throws AdapterException {
     doing(() -> Files.move(at(source), at(target), StandardCopyOption.ATOMIC_MOVE));
   }
 
   @Override
-  public void copy(String source, String target, boolean replace) throws DoorException {
+  public void copy(String source, String target, boolean replace) throws AdapterException {
     doing(() -> Files.copy(at(source), at(target), replace ? REPLACING : PLAIN));
   }
 
   @Override
-  public LinkDoor links() {
+  public LinkAdapter links() {
     return this;
   }
 
   @Override
-  public AttributeDoor attributes() {
+  public AttributeAdapter attributes() {
     return this;
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws DoorException {
+  public void makeSymbolic(String link, String target) throws AdapterException {
     Path to = root.getFileSystem().getPath(target);
     doing(() -> Files.createSymbolicLink(at(link), to));
   }
 
   @Override
-  public String target(String link) throws DoorException {
+  public String target(String link) throws AdapterException {
     return call(() -> Files.readSymbolicLink(at(link)).toString());
   }
 
   @Override
-  public void makeHard(String link, String existing) throws DoorException {
+  public void makeHard(String link, String existing) throws AdapterException {
     doing(() -> Files.createLink(at(link), at(existing)));
   }
 
   @Override
-  public Status status(String path, boolean follow) throws DoorException {
+  public Status status(String path, boolean follow) throws AdapterException {
     LinkOption[] options =
         follow ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
     return call(
@@ -295,37 +297,37 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
   }
 
   @Override
-  public void setMode(String path, int mode) throws DoorException {
+  public void setMode(String path, int mode) throws AdapterException {
     doing(() -> Files.setAttribute(at(path), "unix:mode", mode));
   }
 
   @Override
-  public String owner(String path) throws DoorException {
+  public String owner(String path) throws AdapterException {
     return call(() -> Files.getOwner(at(path)).getName());
   }
 
   @Override
-  public void setOwner(String path, String owner) throws DoorException {
+  public void setOwner(String path, String owner) throws AdapterException {
     UserPrincipalLookupService users = root.getFileSystem().getUserPrincipalLookupService();
     doing(() -> Files.setOwner(at(path), users.lookupPrincipalByName(owner)));
   }
 
   @Override
-  public void setModified(String path, Instant time) throws DoorException {
+  public void setModified(String path, Instant time) throws AdapterException {
     doing(() -> Files.setLastModifiedTime(at(path), FileTime.from(time)));
   }
 
-  private UserDefinedFileAttributeView view(String path) throws DoorException {
+  private UserDefinedFileAttributeView view(String path) throws AdapterException {
     return Files.getFileAttributeView(at(path), UserDefinedFileAttributeView.class);
   }
 
   @Override
-  public List<String> names(String path) throws DoorException {
+  public List<String> names(String path) throws AdapterException {
     return call(() -> view(path).list());
   }
 
   @Override
-  public byte[] get(String path, String name) throws DoorException {
+  public byte[] get(String path, String name) throws AdapterException {
     return call(
         () -> {
           ByteBuffer buffer = ByteBuffer.allocate(view(path).size(name));
@@ -335,12 +337,12 @@ record PathDoor(Path root, AclDoor acls) implements Door, LinkDoor, AttributeDoo
   }
 
   @Override
-  public void set(String path, String name, byte[] value) throws DoorException {
+  public void set(String path, String name, byte[] value) throws AdapterException {
     doing(() -> view(path).write(name, ByteBuffer.wrap(value)));
   }
 
   @Override
-  public void remove(String path, String name) throws DoorException {
+  public void remove(String path, String name) throws AdapterException {
     doing(() -> view(path).delete(name));
   }
 }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedFilesTest {
-  private static final String FOLDER = "/demo/shared-files/";
+  private static final String DIR = "/demo/shared-files/";
 
   /// More than a page of extents has.
   private static final int PIECES = 1_200;
@@ -59,7 +59,7 @@ class SharedFilesTest {
     Map<String, ?> settings = Map.of("client", cluster.config("alice", "a"));
     one = FileSystems.newFileSystem(URI.create("skerry://one-of-two/"), settings);
     other = FileSystems.newFileSystem(URI.create("skerry://other-of-two/"), settings);
-    Files.createDirectory(one.getPath(FOLDER));
+    Files.createDirectory(one.getPath(DIR));
   }
 
   @AfterAll
@@ -72,7 +72,7 @@ class SharedFilesTest {
   /// @return its content
   private byte[] inPieces(String name) throws IOException {
     byte[] content = new byte[PIECES * STEP];
-    try (FileChannel file = FileChannel.open(other.getPath(FOLDER, name), CREATE, WRITE)) {
+    try (FileChannel file = FileChannel.open(other.getPath(DIR, name), CREATE, WRITE)) {
       for (int at = STEP / 2; at < content.length; at += STEP) {
         Arrays.fill(content, at, at + STEP / 2, (byte) (1 + at % 127));
         file.write(ByteBuffer.wrap(content, at, STEP / 2), at);
@@ -83,7 +83,7 @@ class SharedFilesTest {
 
   /// The version before is gone then, though all bytes stay.
   private int commit(String name) throws IOException {
-    try (FileChannel file = FileChannel.open(other.getPath(FOLDER, name), WRITE)) {
+    try (FileChannel file = FileChannel.open(other.getPath(DIR, name), WRITE)) {
       return file.write(ByteBuffer.allocate(1), 0);
     }
   }
@@ -92,7 +92,7 @@ class SharedFilesTest {
   void aChannelThatWritesReadsOnAfterCommitsOfOthers() throws Exception {
     byte[] content = inPieces("table");
     for (boolean positional : List.of(true, false)) {
-      try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "table"), READ, WRITE)) {
+      try (FileChannel file = FileChannel.open(one.getPath(DIR, "table"), READ, WRITE)) {
         file.read(ByteBuffer.allocate(1), 0);
         commit("table");
         ByteBuffer all = ByteBuffer.allocate(content.length + 1);
@@ -106,7 +106,7 @@ class SharedFilesTest {
   void andHandsAllOfItOn() throws Exception {
     byte[] content = inPieces("handed-on");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "handed-on"), READ, WRITE)) {
+    try (FileChannel file = FileChannel.open(one.getPath(DIR, "handed-on"), READ, WRITE)) {
       file.read(ByteBuffer.allocate(1), 0);
       commit("handed-on");
       file.transferTo(0, content.length, Channels.newChannel(out));
@@ -116,7 +116,7 @@ class SharedFilesTest {
 
   @Test
   void attributesThatGoWhileAllAreReadAreLeftOut() throws Exception {
-    Path file = Files.createFile(one.getPath(FOLDER, "marked"));
+    Path file = Files.createFile(one.getPath(DIR, "marked"));
     Files.setAttribute(file, "user:lasting", bytes(1));
     for (int round = 0; round < ROUNDS; round++) {
       Files.setAttribute(file, "user:passing", bytes(1));
@@ -132,9 +132,9 @@ class SharedFilesTest {
   @Test
   void aChannelThatWritesFindsTheEndWhereOthersHaveCutTheFile() throws Exception {
     byte[] content = inPieces("cut");
-    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "cut"), READ, WRITE)) {
+    try (FileChannel file = FileChannel.open(one.getPath(DIR, "cut"), READ, WRITE)) {
       file.read(ByteBuffer.allocate(1), 0);
-      alice.files().truncate(FOLDER + "cut", STEP);
+      alice.files().truncate(DIR + "cut", STEP);
       assertEquals(-1, file.read(ByteBuffer.allocate(1), content.length - 1));
     }
   }
@@ -144,7 +144,7 @@ class SharedFilesTest {
     byte[] content = inPieces("far");
     byte[] end = new byte[200 * STEP];
     int from = content.length - end.length;
-    try (FileReader file = alice.files().openHeld(FOLDER + "far", from, end.length)) {
+    try (FileReader file = alice.files().openHeld(DIR + "far", from, end.length)) {
       commit("far");
       assertEquals(end.length, file.read(from, end, 0, end.length));
     }
@@ -153,8 +153,8 @@ class SharedFilesTest {
 
   @Test
   void truncatingCountsWhatOthersHaveDoneSinceTheOpen() throws Exception {
-    Path log = Files.createFile(other.getPath(FOLDER, "log"));
-    try (FileChannel file = FileChannel.open(one.getPath(FOLDER, "log"), WRITE)) {
+    Path log = Files.createFile(other.getPath(DIR, "log"));
+    try (FileChannel file = FileChannel.open(one.getPath(DIR, "log"), WRITE)) {
       Files.write(log, bytes(100), APPEND);
       file.truncate(50);
       assertEquals(50, Files.size(log));
@@ -166,23 +166,22 @@ class SharedFilesTest {
 
   @Test
   void copiesReplaceATargetThatAppearsMeanwhile() throws Exception {
-    Files.write(one.getPath(FOLDER, "original"), bytes(10));
+    Files.write(one.getPath(DIR, "original"), bytes(10));
     for (int round = 0; round < ROUNDS; round++) {
       String name = "copy-" + round;
       together(() -> copy(one, name), () -> copy(other, name));
-      assertArrayEquals(bytes(10), Files.readAllBytes(one.getPath(FOLDER, name)));
+      assertArrayEquals(bytes(10), Files.readAllBytes(one.getPath(DIR, name)));
     }
   }
 
   private static Path copy(FileSystem files, String name) throws IOException {
-    return Files.copy(
-        files.getPath(FOLDER, "original"), files.getPath(FOLDER, name), REPLACE_EXISTING);
+    return Files.copy(files.getPath(DIR, "original"), files.getPath(DIR, name), REPLACE_EXISTING);
   }
 
   @Test
   void directoriesAreMadeThoughTheirTopIsRemovedMeanwhile() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
-      String top = FOLDER + "top-" + round;
+      String top = DIR + "top-" + round;
       alice.files().makeDirectory(top, 0755);
       together(
           () -> {

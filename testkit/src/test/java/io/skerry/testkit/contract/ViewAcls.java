@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Access control lists by the view `acl` of `java.nio.file`.
-record ViewAcls(Path root) implements AclDoor {
+record ViewAcls(Path root) implements AclAdapter {
   private static final Map<AclEntryPermission, Integer> RIGHTS =
       Map.of(
           AclEntryPermission.READ_DATA, 4,
@@ -35,7 +35,8 @@ record ViewAcls(Path root) implements AclDoor {
   }
 
   @Override
-  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights)
+      throws AdapterException {
     PathDoor.doing(
         () -> {
           List<AclEntry> list = new ArrayList<>(view(path).getAcl());
@@ -63,7 +64,7 @@ record ViewAcls(Path root) implements AclDoor {
   }
 
   @Override
-  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
+  public Map<String, Integer> users(String path, Scope scope) throws AdapterException {
     return PathDoor.call(() -> view(path).getAcl()).stream()
         .filter(entry -> entry.type() == AclEntryType.ALLOW && entry.flags().equals(flags(scope)))
         .filter(entry -> !entry.principal().getName().endsWith("@"))

@@ -84,20 +84,20 @@ class WatchServiceTest {
 
   @Test
   void entriesThatComeChangeAndGoAreTold() throws Exception {
-    Path folder = Files.createDirectory(home.resolve("entries"));
+    Path dir = Files.createDirectory(home.resolve("entries"));
     Path other = Files.createDirectory(home.resolve("other"));
-    Files.createDirectory(folder.resolve("below"));
+    Files.createDirectory(dir.resolve("below"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(folder).register(service, ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY);
+      WatchKey key = seen(dir).register(service, ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY);
       assertNull(service.poll());
 
-      Path file = Files.createFile(folder.resolve("f"));
+      Path file = Files.createFile(dir.resolve("f"));
       assertEquals(List.of("CREATE f"), take(service, 1));
-      Files.createFile(folder.resolve("below/not"));
+      Files.createFile(dir.resolve("below/not"));
       Files.writeString(file, "text");
       assertEquals("MODIFY f", take(service, 1).get(0));
-      Files.move(file, folder.resolve("g"));
-      Files.move(folder.resolve("g"), other.resolve("g"));
+      Files.move(file, dir.resolve("g"));
+      Files.move(dir.resolve("g"), other.resolve("g"));
       Files.delete(other.resolve("g"));
       List<String> told = take(service, 3);
       told.remove("MODIFY f"); // a write may count as two
@@ -105,17 +105,17 @@ class WatchServiceTest {
         told.addAll(take(service, 1));
       }
       assertEquals(List.of("DELETE f", "CREATE g", "DELETE g"), told);
-      assertSame(key, seen(folder).register(service, ENTRY_DELETE));
-      assertEquals(seen(folder), key.watchable());
+      assertSame(key, seen(dir).register(service, ENTRY_DELETE));
+      assertEquals(seen(dir), key.watchable());
     }
   }
 
   @Test
   void aKeyWaitsForItsResetAndCountsWhatRepeats() throws Exception {
-    Path folder = Files.createDirectory(home.resolve("reset"));
-    Path file = Files.createFile(folder.resolve("f"));
+    Path dir = Files.createDirectory(home.resolve("reset"));
+    Path file = Files.createFile(dir.resolve("f"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(folder).register(service, ENTRY_MODIFY);
+      WatchKey key = seen(dir).register(service, ENTRY_MODIFY);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       assertSame(key, service.poll(20, TimeUnit.SECONDS));
       key.pollEvents();
@@ -136,12 +136,12 @@ class WatchServiceTest {
 
   @Test
   void aWholeTreeIsOneKey() throws Exception {
-    Path folder = Files.createDirectories(home.resolve("tree/a/b"));
+    Path dir = Files.createDirectories(home.resolve("tree/a/b"));
     try (WatchService service = watching.newWatchService()) {
       seen(home.resolve("tree"))
           .register(service, new WatchEvent.Kind<?>[] {ENTRY_CREATE, ENTRY_DELETE}, fileTree());
-      Files.createFile(folder.resolve("deep"));
-      Files.move(folder.resolve("deep"), home.resolve("tree/high"));
+      Files.createFile(dir.resolve("deep"));
+      Files.move(dir.resolve("deep"), home.resolve("tree/high"));
       assertEquals(List.of("CREATE a/b/deep", "DELETE a/b/deep", "CREATE high"), take(service, 3));
     }
   }
@@ -156,10 +156,10 @@ class WatchServiceTest {
 
   @Test
   void aDirectoryThatIsGoneMakesItsKeyInvalid() throws Exception {
-    Path folder = Files.createDirectory(home.resolve("gone"));
+    Path dir = Files.createDirectory(home.resolve("gone"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(folder).register(service, ENTRY_CREATE);
-      Files.delete(folder);
+      WatchKey key = seen(dir).register(service, ENTRY_CREATE);
+      Files.delete(dir);
       assertSame(key, service.poll(20, TimeUnit.SECONDS));
       assertFalse(key.reset());
     }

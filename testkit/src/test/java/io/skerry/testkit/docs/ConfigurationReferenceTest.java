@@ -97,7 +97,7 @@ final class ConfigurationReferenceTest {
 
   @Test
   void documentedGroupLimitMatchesTheServer() {
-    assertEquals(MetadataGroup.NUMBER_MAX, Integer.parseInt(SharedKeys.MAX_DATA_GROUPS));
+    assertEquals(MetadataGroup.MAX_NUMBER, Integer.parseInt(SharedKeys.MAX_DATA_GROUPS));
   }
 
   private static String server(String title, Class<?> schema) {

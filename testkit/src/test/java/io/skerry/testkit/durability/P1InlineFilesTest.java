@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// has one open keeps what he opened.
 @ExclusiveCluster
 class P1InlineFilesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");
   private static final List<String> METADATA = List.of("m1", "m2", "m3");
   private static final int FILES = 30;
@@ -44,11 +44,11 @@ class P1InlineFilesTest {
       String leader = cluster.awaitLeader(1);
       var batch = CompletableFuture.runAsync(() -> createAll(alice, "/demo/during"));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(1))
           .until(() -> alice.files().exists("/demo/during0"));
       cluster.kill(leader);
-      batch.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      batch.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       write(alice, 20, FILES);
       cluster.restart(leader);
       whatIsOpenStays(alice);
@@ -104,7 +104,7 @@ class P1InlineFilesTest {
   private static void awaitDown(LocalCluster cluster) throws SkerryException {
     try (Skerry admin = cluster.connect("admin")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
           .until(
               () ->

@@ -9,14 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
-import io.skerry.testkit.fault.PluggedDisk;
+import io.skerry.testkit.fault.PowerCutDisk;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,21 +47,21 @@ class P1PowerCutTest {
   /// Acknowledged in each round before the power fails.
   private static final int ENOUGH = 60;
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir Path directory;
 
-  private final Map<String, PluggedDisk> disks = new ConcurrentHashMap<>();
+  private final Map<String, PowerCutDisk> disks = new ConcurrentHashMap<>();
   private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
 
   @AfterEach
   void unmount() {
-    disks.values().forEach(PluggedDisk::close);
+    disks.values().forEach(PowerCutDisk::close);
   }
 
   private void onItsOwnDisk(ClusterNode server) {
     int mebibytes = server.name().startsWith("m") ? METADATA_MEBIBYTES : STORAGE_MEBIBYTES;
-    disks.put(server.name(), PluggedDisk.under(server.directory().resolve("data"), mebibytes));
+    disks.put(server.name(), PowerCutDisk.under(server.directory().resolve("data"), mebibytes));
   }
 
   @Test
@@ -77,7 +77,7 @@ class P1PowerCutTest {
       othersGoOnWithoutADiskThatFails(cluster, cluster.awaitLeader(1));
       for (int round = 0; round < CUTS; round++) {
         writeUntilThePowerFails(cluster, round);
-        disks.values().forEach(PluggedDisk::plugIn);
+        disks.values().forEach(PowerCutDisk::plugIn);
         cluster.servers().forEach(server -> cluster.restart(server.name()));
         cluster.awaitLeader(1);
         cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
@@ -88,7 +88,7 @@ class P1PowerCutTest {
             byte[] there = Contents.read(alice.files(), file.getKey());
             assertArrayEquals(expected, there, file.getKey() + ", round " + round);
           }
-          List<CheckFinding> findings = new ArrayList<>();
+          List<FsckFinding> findings = new ArrayList<>();
           assertTrue(admin.cluster().examine(findings::add) > 0);
           assertEquals(List.of(), findings);
         }
@@ -98,7 +98,7 @@ class P1PowerCutTest {
 
   /// No write to the disk of one server ends for a while, as before it fails.
   private void othersGoOnWhileADiskHangs(LocalCluster cluster, String name) throws Exception {
-    PluggedDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
+    PowerCutDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
     try (Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
       disk.hang();
@@ -111,15 +111,15 @@ class P1PowerCutTest {
         disk.goOn();
       }
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
-          .until(() -> admin.cluster().health().debts() == 0);
+          .until(() -> admin.cluster().health().missingReplicas() == 0);
     }
   }
 
   /// Every access to the disk of one server is an error from now on.
   private void othersGoOnWithoutADiskThatFails(LocalCluster cluster, String name) throws Exception {
-    PluggedDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
+    PowerCutDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
     try (Skerry alice = cluster.connect("alice")) {
       disk.cut();
       for (int i = 0; i < 10; i++) {
@@ -128,7 +128,7 @@ class P1PowerCutTest {
       }
     }
     try (Skerry admin = cluster.connect("admin")) {
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> down(admin, name));
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> down(admin, name));
     }
     if (cluster.server(name).alive()) {
       cluster.kill(name); // it stays away by itself until somebody has looked at the disk
@@ -153,12 +153,12 @@ class P1PowerCutTest {
         int first = (round * WRITERS + i) * 100_000;
         writers.add(Thread.ofPlatform().start(() -> write(alice, first, enough, failed)));
       }
-      assertTrue(enough.await(PATIENCE.toSeconds(), TimeUnit.SECONDS), "the writers have halted");
-      disks.values().parallelStream().forEach(PluggedDisk::cut);
+      assertTrue(enough.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the writers have halted");
+      disks.values().parallelStream().forEach(PowerCutDisk::cut);
       failed.set(true);
       cluster.killAll();
       for (Thread writer : writers) {
-        writer.join(PATIENCE);
+        writer.join(TIMEOUT);
         assertFalse(writer.isAlive());
       }
     }

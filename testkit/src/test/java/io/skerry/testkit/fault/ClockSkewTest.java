@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 @Requires(Feature.FAKETIME)
 class ClockSkewTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final byte[] CONTENT = Contents.of(1, 2_000_000);
 
   @TempDir Path directory;
@@ -66,7 +66,7 @@ class ClockSkewTest {
       refusesToStart(cluster);
       clock("s1").set(Duration.ZERO);
       cluster.restart("s1");
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().problems().isEmpty());
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().problems().isEmpty());
       // The leader first: it gives one to itself, and to others by its own clock.
       getsItsNextCertificate(cluster, "m1", "conf/tls/certificate.pem");
       getsItsNextCertificate(cluster, "s1", "conf/tls/certificate.pem");
@@ -94,7 +94,7 @@ class ClockSkewTest {
         alice.files().makeDirectory("/demo/while" + hours, 0755);
         assertTrue(alice.files().stat("/demo/before").isDirectory());
         clock(wrong).set(Duration.ZERO);
-        await().atMost(PATIENCE).until(() -> clocksNamed(admin) == 0);
+        await().atMost(TIMEOUT).until(() -> clocksNamed(admin) == 0);
       }
       assertTrue(alice.files().stat("/demo/while2").isDirectory());
       assertTrue(alice.files().stat("/demo/while-2").isDirectory());
@@ -103,7 +103,7 @@ class ClockSkewTest {
 
   private static void awaitOtherLeaders(LocalCluster cluster, String than) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !cluster.awaitLeader(0).equals(than) && !cluster.awaitLeader(1).equals(than));
   }
 
@@ -130,7 +130,7 @@ class ClockSkewTest {
     Path certificate = cluster.server(name).directory().resolve(file);
     String first = Files.readString(certificate);
     clock(name).set(Duration.ofDays(300));
-    await().atMost(PATIENCE).until(() -> !Files.readString(certificate).equals(first));
+    await().atMost(TIMEOUT).until(() -> !Files.readString(certificate).equals(first));
     assertEquals(
         Pem.certificates(first).getFirst().getPublicKey(),
         Pem.certificates(Files.readString(certificate)).getFirst().getPublicKey());
@@ -148,7 +148,7 @@ class ClockSkewTest {
   /// Measuring takes time, so that an amount shows as it is or a little less.
   private static void awaitProblem(Skerry admin, String subject, String amount) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Whatever `health` names, `explain` finds and says what to do; `node list` has every server.
 @ExtendWith(PrivateCluster.class)
 class ExplainTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String FILE = "/demo/explained";
 
   @TempDir Path directory;
@@ -35,7 +35,7 @@ class ExplainTest {
     try (Skerry admin = cluster.connect("admin")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(500))
           .until(() -> admin.cluster().health().problems().isEmpty());
       for (String name : List.of("m1", "m2", "m3", "s1", "s2", "s3")) {
@@ -44,9 +44,9 @@ class ExplainTest {
       }
       // An election may come between any two commands.
       List<String> all = List.of("m1", "node s1", "group 0", "group/1", "pg/1", "demo", "alice");
-      await().atMost(PATIENCE).untilAsserted(() -> explainsEverything(cli, all));
+      await().atMost(TIMEOUT).untilAsserted(() -> explainsEverything(cli, all));
 
-      await().atMost(PATIENCE).until(() -> writtenToS1(admin));
+      await().atMost(TIMEOUT).until(() -> writtenToS1(admin));
       assertTrue(cli.succeed("explain", "file", FILE).contains("nothing is to be done"));
 
       String follower =
@@ -58,12 +58,12 @@ class ExplainTest {
       cluster.kill("s1");
       String server = "metadata server " + follower;
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptions()
           .until(() -> subjects(admin).containsAll(List.of(server, "storage node s1")));
 
-      await().atMost(PATIENCE).untilAsserted(() -> explainsProblems(cli, admin));
+      await().atMost(TIMEOUT).untilAsserted(() -> explainsProblems(cli, admin));
       assertTrue(cli.run(List.of("explain", follower)).out().contains("you: start it"));
       String json = cli.succeed("explain", "--json", follower);
       assertTrue(json.startsWith("{\"subject\":\"" + follower + "\",\"lines\":[\""), json);
@@ -72,7 +72,7 @@ class ExplainTest {
         String said = cli.succeed("explain", subject);
         assertTrue(said.contains("storage node s1: down"), said);
       }
-      await().atMost(PATIENCE).untilAsserted(() -> namesFilesOutOfReach(cli));
+      await().atMost(TIMEOUT).untilAsserted(() -> namesFilesOutOfReach(cli));
       tellsOfOnePath(cli);
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());

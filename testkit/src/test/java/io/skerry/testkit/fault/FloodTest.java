@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.ListServersRequest;
 import io.skerry.testkit.cluster.Commands;
@@ -30,7 +30,7 @@ final class FloodTest {
   private static final int DESCRIPTORS = 1_024;
 
   /// Less than a handshake may take, after which a stranger goes anyway.
-  private static final int PATIENCE_MILLIS = 9_000;
+  private static final int TIMEOUT_MILLIS = 9_000;
 
   @Test
   void strangersMakeRoomAndWhoIsKnownStays(LocalCluster cluster) throws Exception {
@@ -38,7 +38,7 @@ final class FloodTest {
     String address = cluster.metadataServers().getFirst();
     List<Socket> strangers = new ArrayList<>();
     limit(cluster, DESCRIPTORS);
-    try (Channels channels = new Channels(cluster.config("alice", "a").tls())) {
+    try (ChannelPool channels = new ChannelPool(cluster.config("alice", "a").tls())) {
       ManagedChannel known = (ManagedChannel) channels.metadata(address).channel();
       var calls = ClusterServiceGrpc.newBlockingStub(known);
       var _ = calls.listServers(ListServersRequest.getDefaultInstance());
@@ -49,7 +49,7 @@ final class FloodTest {
       while (strangers.size() < DESCRIPTORS / 2) {
         strangers.add(new Socket(port.host(), port.port()));
       }
-      strangers.getFirst().setSoTimeout(PATIENCE_MILLIS);
+      strangers.getFirst().setSoTimeout(TIMEOUT_MILLIS);
       assertEquals(-1, strangers.getFirst().getInputStream().read());
 
       var _ = calls.listServers(ListServersRequest.getDefaultInstance());

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.SealedBlock;
+import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.testkit.cluster.Requires;
@@ -46,7 +46,7 @@ class FullDiskStoreTest {
 
   private static final int SMALL_BLOCKS = 2;
   private static final int LARGE_BLOCKS = 32;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path directory;
   private SmallDisk disk;
@@ -83,7 +83,7 @@ class FullDiskStoreTest {
     assertTrue(store().failure().isEmpty(), "a full disk is no broken disk");
 
     disk.free();
-    await().atMost(PATIENCE).until(() -> !store().outOfSpace());
+    await().atMost(TIMEOUT).until(() -> !store().outOfSpace());
     write(key(500), SMALL_BLOCKS);
     write(key(501), LARGE_BLOCKS);
     acknowledged.add(key(500));
@@ -116,7 +116,7 @@ class FullDiskStoreTest {
     assertEquals(Optional.of(ErrorCode.NO_SPACE), refusal(key(100), LARGE_BLOCKS));
     // Each look at the disk may give the ballast back, after which RocksDB recovers by itself.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               measured();
@@ -197,10 +197,10 @@ class FullDiskStoreTest {
 
   private void write(ChunkKey key, int blocks) {
     try (ChunkWrite write = store().write(key, BLOCK_BYTES, 1)) {
-      for (SealedBlock block : blocks(key, blocks)) {
+      for (EncryptedBlock block : blocks(key, blocks)) {
         write.append(block);
       }
-      var _ = write.seal(blocks * BLOCK_BYTES, 7).join();
+      var _ = write.encrypt(blocks * BLOCK_BYTES, 7).join();
     }
   }
 
@@ -208,7 +208,7 @@ class FullDiskStoreTest {
     for (ChunkKey key : keys) {
       ChunkRecord record = store().find(key).orElseThrow();
       int blocks = record.length() / BLOCK_BYTES;
-      List<SealedBlock> expected = blocks(key, blocks);
+      List<EncryptedBlock> expected = blocks(key, blocks);
       var run = store().read(record, 0, blocks);
       for (int i = 0; i < blocks; i++) {
         assertEquals(expected.get(i).checksum(), run.checksums().get(i), key + " block " + i);
@@ -216,14 +216,14 @@ class FullDiskStoreTest {
     }
   }
 
-  private static List<SealedBlock> blocks(ChunkKey key, int count) {
+  private static List<EncryptedBlock> blocks(ChunkKey key, int count) {
     Random random = new Random(key.chunk().low());
-    List<SealedBlock> blocks = new ArrayList<>();
+    List<EncryptedBlock> blocks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      byte[] sealed = new byte[BLOCK_BYTES + SealedLayout.TAG_BYTES];
-      random.nextBytes(sealed);
-      ByteBuffer bytes = ByteBuffer.wrap(sealed);
-      blocks.add(new SealedBlock(i, Checksums.of(bytes), bytes));
+      byte[] encrypted = new byte[BLOCK_BYTES + BlockLayout.TAG_BYTES];
+      random.nextBytes(encrypted);
+      ByteBuffer bytes = ByteBuffer.wrap(encrypted);
+      blocks.add(new EncryptedBlock(i, Checksums.of(bytes), bytes));
     }
     return blocks;
   }

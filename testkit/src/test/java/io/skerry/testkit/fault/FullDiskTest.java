@@ -42,7 +42,7 @@ class FullDiskTest {
   /// what a server may need for logs before it looks again.
   private static final long LOW_BYTES = 48L << 20;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final byte[] BEFORE = Contents.of(1, 3_000_000);
   private static final byte[] WHILE = Contents.of(2, 3_000_000);
 
@@ -70,18 +70,18 @@ class FullDiskTest {
       HealthReport report = awaitProblem(admin, "the disk of s2 is full");
       assertEquals("degraded", report.status());
       Contents.write(alice.files(), "/demo/while", WHILE);
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() > 0);
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       assertTrue(cluster.server("s2").alive());
       readsFromTheFullOneAlone(cluster, alice);
 
       disks.get(0).fillUpTo(0);
       disks.get(2).fillUpTo(0);
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().status().equals("failed"));
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
       oneLineForOneMistake(cluster);
       alice.files().delete("/demo/before");
 
       disks.forEach(SmallDisk::free);
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().problems().isEmpty());
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().problems().isEmpty());
       Contents.write(alice.files(), "/demo/after", BEFORE);
       assertArrayEquals(WHILE, Contents.read(alice.files(), "/demo/while"));
       assertArrayEquals(BEFORE, Contents.read(alice.files(), "/demo/after"));
@@ -103,14 +103,14 @@ class FullDiskTest {
       disk(full).fillUpTo(LOW_BYTES);
       awaitProblem(admin, "the disk of " + full + " is full");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> !cluster.awaitLeader(1).equals(full) && !cluster.awaitLeader(0).equals(full));
       alice.files().makeDirectory("/demo/led-by-another", 0755);
 
       String ending = aFollower(cluster, all, full);
       disk(ending).fillUpTo(0);
-      await().atMost(PATIENCE).until(() -> !cluster.server(ending).alive());
+      await().atMost(TIMEOUT).until(() -> !cluster.server(ending).alive());
       String last = cluster.server(ending).logTail();
       assertTrue(last.contains("skerry metadata: the disk of"), last);
       alice.files().makeDirectory("/demo/without-one", 0755);
@@ -119,9 +119,9 @@ class FullDiskTest {
 
       disk(ending).free();
       cluster.restart(ending);
-      await().atMost(PATIENCE).until(() -> up(admin, ending));
+      await().atMost(TIMEOUT).until(() -> up(admin, ending));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 all.forEach(name -> disk(name).fillUpTo(LOW_BYTES)); // logs shrink and grow
@@ -131,9 +131,9 @@ class FullDiskTest {
       rightsAreTakenAway(admin);
 
       disks.forEach(SmallDisk::free);
-      await().atMost(PATIENCE).until(() -> fullDisks(admin) == 0);
+      await().atMost(TIMEOUT).until(() -> fullDisks(admin) == 0);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreException(SkerryException.class)
           .until(() -> alice.files().makeDirectory("/demo/after", 0755).isDirectory());
       assertEquals(List.of("after", "led-by-another", "without-one"), namesInDemo(cluster));
@@ -221,7 +221,7 @@ class FullDiskTest {
 
   private static HealthReport awaitProblem(Skerry admin, String what) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> Optional.of(admin.cluster().health()), found -> names(found.get(), what))
         .orElseThrow();
   }

@@ -89,18 +89,18 @@ class RefusalTest {
 
   @Test
   void theDataOfAnotherNodeAndOfAnotherCluster() throws Exception {
-    replace(folder("s1").resolve("data/identity"), "node: s1", "node: s9");
+    replace(dir("s1").resolve("data/identity"), "node: s1", "node: s9");
     assertRefused("s1", "belongs to node s9", "use another directory");
     restore();
-    replace(folder("s1").resolve("data/identity"), "cluster: ", "cluster: x");
+    replace(dir("s1").resolve("data/identity"), "cluster: ", "cluster: x");
     assertRefused("s1", "not to node s1 of cluster", "use another directory");
   }
 
   @Test
   void theDataOfAnotherRole() throws Exception {
-    set("s1", "data", folder("m1").resolve("data").toString());
+    set("s1", "data", dir("m1").resolve("data").toString());
     assertRefused("s1", "is no storage node's", "use an empty directory");
-    set("m1", "data", folder("s1").resolve("data").toString());
+    set("m1", "data", dir("s1").resolve("data").toString());
     assertRefused("m1", "is no metadata server's", "use an empty directory");
   }
 
@@ -114,7 +114,7 @@ class RefusalTest {
 
   @Test
   void certificatesOfOthers() throws Exception {
-    Path conf = folder("s1").resolve(TLS_STORAGE);
+    Path conf = dir("s1").resolve(TLS_STORAGE);
     Instant now = Instant.now();
     identify(conf, Role.STORAGE, "s1", now);
     Files.copy(
@@ -130,7 +130,7 @@ class RefusalTest {
 
   @Test
   void certificatesOfAnotherTime() throws Exception {
-    Path conf = folder("s1").resolve(TLS_STORAGE);
+    Path conf = dir("s1").resolve(TLS_STORAGE);
     identify(conf, Role.STORAGE, "s1", Instant.now().minus(YEARS));
     assertRefused("s1", "expired at", "this machine's clock says", "join again");
     identify(conf, Role.STORAGE, "s1", Instant.now().plus(YEARS));
@@ -139,7 +139,7 @@ class RefusalTest {
 
   @Test
   void keysThatAreMissingOrOpenToOthers() throws Exception {
-    Path key = folder("s1").resolve(TLS_STORAGE).resolve("key.pem");
+    Path key = dir("s1").resolve(TLS_STORAGE).resolve("key.pem");
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
     assertRefused("s1", "may be read by others", "chmod 600 " + key);
     Files.delete(key);
@@ -158,16 +158,16 @@ class RefusalTest {
 
   @Test
   void databasesThatAreDamaged() throws Exception {
-    Files.writeString(folder("s1").resolve("data/chunks/CURRENT"), "nonsense");
-    assertRefused("s1", folder("s1").resolve("data/chunks").toString(), "no data was touched");
-    Path manifest = manifest(folder("m1").resolve("data/group-0/state"));
+    Files.writeString(dir("s1").resolve("data/chunks/CURRENT"), "nonsense");
+    assertRefused("s1", dir("s1").resolve("data/chunks").toString(), "no data was touched");
+    Path manifest = manifest(dir("m1").resolve("data/group-0/state"));
     Files.write(manifest, new byte[] {1, 2, 3});
     assertRefused("m1", "group-0/state", "is corrupt", "nothing was changed", "Move the whole");
   }
 
   @Test
   void aVoteThatIsDamagedOrLost() throws Exception {
-    Path vote = folder("m1").resolve("data/group-1/vote/raft_meta");
+    Path vote = dir("m1").resolve("data/group-1/vote/raft_meta");
     byte[] damaged = {0, 0, 0, 9, 1, 2};
     Files.write(vote, damaged);
     String said = refusal("m1");
@@ -188,7 +188,7 @@ class RefusalTest {
             new Damage("m1", "data/group-0/state", "CURRENT", "group-0/state"),
             new Damage("m1", "data/group-0/log", "segment-0\\.log", "group-0"));
     for (Damage damage : table) {
-      Path file = largest(folder(damage.server()).resolve(damage.folder()), damage.file());
+      Path file = largest(dir(damage.server()).resolve(damage.dir()), damage.file());
       flip(file);
       byte[] flipped = Files.readAllBytes(file);
       // The state opens before the Raft log does, so that other files may be new by then.
@@ -200,14 +200,14 @@ class RefusalTest {
   }
 
   /// Bytes in the midst of one file, and what the refusal must name.
-  private record Damage(String server, String folder, String file, String names) {}
+  private record Damage(String server, String dir, String file, String names) {}
 
-  private static Path largest(Path folder, String name) throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+  private static Path largest(Path dir, String name) throws IOException {
+    try (Stream<Path> files = Files.walk(dir)) {
       return files
           .filter(file -> file.getFileName().toString().matches(name))
           .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow(() -> new IllegalStateException("no " + name + " in " + folder));
+          .orElseThrow(() -> new IllegalStateException("no " + name + " in " + dir));
     }
   }
 
@@ -246,7 +246,7 @@ class RefusalTest {
   private static String digest() throws Exception {
     MessageDigest sum = MessageDigest.getInstance("SHA-256");
     for (String name : List.of("s1", "m1")) {
-      Path data = folder(name).resolve("data");
+      Path data = dir(name).resolve("data");
       try (Stream<Path> files = Files.walk(data)) {
         for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
           String relative = data.relativize(file).toString();
@@ -287,15 +287,15 @@ class RefusalTest {
   }
 
   private static Path nodes() {
-    return folder("s1").resolveSibling("");
+    return dir("s1").resolveSibling("");
   }
 
-  private static Path folder(String name) {
+  private static Path dir(String name) {
     return cluster.server(name).directory();
   }
 
   private static Path config(String name) {
-    return folder(name).resolve(name.startsWith("s") ? "conf/storage.yaml" : "conf/metadata.yaml");
+    return dir(name).resolve(name.startsWith("s") ? "conf/storage.yaml" : "conf/metadata.yaml");
   }
 
   private static String setting(String name, String key) throws IOException {

@@ -34,7 +34,9 @@ class ThinLineTest {
               () ->
                   admin.cluster().describe().nodes().stream()
                       .anyMatch(node -> node.address().equals(line.address())));
-      admin.cluster().createNamespace(NamespaceSpec.of("thin").withOwner("alice").withCopies(1, 1));
+      admin
+          .cluster()
+          .createNamespace(NamespaceSpec.of("thin").withOwner("alice").withReplicas(1, 1));
       try (Skerry alice = cluster.connect("alice")) {
         await()
             .atMost(Duration.ofMinutes(1))

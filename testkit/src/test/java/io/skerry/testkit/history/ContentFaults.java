@@ -8,7 +8,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.CutNetwork;
-import io.skerry.testkit.fault.PluggedDisk;
+import io.skerry.testkit.fault.PowerCutDisk;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StoppedNode;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestReporter;
 /// every kind once, more repeat them; `-Dseed=` repeats the choices.
 ///
 /// @param disk of [#AILING]
-record ContentFaults(LocalCluster cluster, CutNetwork network, PluggedDisk disk) {
+record ContentFaults(LocalCluster cluster, CutNetwork network, PowerCutDisk disk) {
   static final List<String> NODES = List.of("s1", "s2", "s3");
 
   /// The node whose disk has faults: always the same, so that no chunk loses two copies.
@@ -107,7 +107,7 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PluggedDisk disk)
     cluster.awaitStorageNodesUp(NODES.size());
     try (Skerry alice = cluster.connect("alice")) {
       await()
-          .atMost(ContentRun.PATIENCE)
+          .atMost(ContentRun.TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(() -> Contents.overwrite(alice.files(), "/demo/probe", new byte[100_000]));
     }
@@ -194,7 +194,7 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PluggedDisk disk)
     cluster.restart(node);
     cluster.awaitStorageNodesUp(NODES.size());
     // The next fault must not take the only good copy of a chunk away.
-    return () -> awaitNews(admin -> admin.health().debts() == 0);
+    return () -> awaitNews(admin -> admin.health().missingReplicas() == 0);
   }
 
   private void awaitDown(String server) {
@@ -206,10 +206,7 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PluggedDisk disk)
 
   private void awaitNews(News news) {
     try (Skerry admin = cluster.connect("admin")) {
-      await()
-          .atMost(ContentRun.PATIENCE)
-          .ignoreExceptions()
-          .until(() -> news.told(admin.cluster()));
+      await().atMost(ContentRun.TIMEOUT).ignoreExceptions().until(() -> news.told(admin.cluster()));
     }
   }
 }

@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 /// instead of all.
 final class ContentRun implements AutoCloseable {
   /// Only a test that fails waits so long.
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final int CLIENTS = 4;
   private static final int CALLS_ON_FILE = 16;
@@ -52,7 +52,7 @@ final class ContentRun implements AutoCloseable {
   private static final int CHUNK_BYTES = 512 << 10;
 
   /// Between two calls of a client; the servers need a processor, too.
-  private static final Duration PAUSE_MAX = Duration.ofMillis(150);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(150);
 
   private static final List<Kind> KINDS = List.of(Kind.values());
 
@@ -112,7 +112,7 @@ final class ContentRun implements AutoCloseable {
     Map<Kind, Integer> since = new ConcurrentHashMap<>();
     succeeded = since;
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               requireClients();
@@ -131,7 +131,7 @@ final class ContentRun implements AutoCloseable {
       for (int i = from; i < end; i++) {
         History history = histories.get(i);
         await("a read of " + history.path())
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .pollDelay(Duration.ZERO)
             .pollInterval(Duration.ofMillis(5))
             .ignoreExceptionsInstanceOf(IOException.class)
@@ -199,7 +199,7 @@ final class ContentRun implements AutoCloseable {
   }
 
   private Skerry connect(String user, String site) {
-    return Skerry.connect(cluster.config(user, site).withCallTimeout(PATIENCE.dividedBy(2)));
+    return Skerry.connect(cluster.config(user, site).withCallTimeout(TIMEOUT.dividedBy(2)));
   }
 
   /// Every second client stands at another site than the nodes: one of them passes its chunks on.
@@ -226,7 +226,7 @@ final class ContentRun implements AutoCloseable {
         } catch (IOException e) {
           failures.add(kind + " " + e.getMessage());
         }
-        LockSupport.parkNanos(random.nextLong(PAUSE_MAX.toNanos()));
+        LockSupport.parkNanos(random.nextLong(MAX_PAUSE.toNanos()));
       }
     }
   }
@@ -243,7 +243,7 @@ final class ContentRun implements AutoCloseable {
         bytes.writeBytes(Pieces.of(initial.getLast(), length));
       }
       await("a write of " + path)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollDelay(Duration.ZERO)
           .ignoreExceptionsInstanceOf(IOException.class)
           .untilAsserted(() -> Contents.overwrite(files, path, bytes.toByteArray()));
@@ -300,7 +300,7 @@ final class ContentRun implements AutoCloseable {
       int length =
           switch (kind) {
             case REPLACE_INLINE, APPEND_INLINE ->
-                random.nextInt(Pieces.BYTES_MIN, INLINE_BYTES / 2);
+                random.nextInt(Pieces.MIN_BYTES, INLINE_BYTES / 2);
             case REPLACE_SMALL, APPEND_SMALL -> random.nextInt(INLINE_BYTES + 1, 3 * BLOCK_BYTES);
             case REPLACE_LARGE, APPEND_LARGE ->
                 random.nextInt(CHUNK_BYTES + 1, 5 * CHUNK_BYTES / 2);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExclusiveCluster
 class HistoryUnderFaultsTest {
   private static final int DATA_GROUP = 1;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final Mix CHANGING =
       new Mix(NameRun.OPERATIONS, 150, 600, 0, 0, List.of("a", "b", "c"));
@@ -97,7 +97,7 @@ class HistoryUnderFaultsTest {
   }
 
   private static void awaitOtherLeader(LocalCluster cluster, String leader) {
-    await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
+    await().atMost(TIMEOUT).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
   }
 
   private static String other(String leader, SplittableRandom random) {

@@ -8,7 +8,7 @@ import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.CutNetwork;
 import io.skerry.testkit.fault.FakeClocks;
-import io.skerry.testkit.fault.PluggedDisk;
+import io.skerry.testkit.fault.PowerCutDisk;
 import io.skerry.testkit.history.NameRun.Mix;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryUnderPartitionsTest {
   private static final int DATA_GROUP = 1;
   private static final int DISK_MEBIBYTES = 4_096;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final List<Integer> WRONG_SECONDS = List.of(-7_200, -2, 2, 7_200);
 
   /// As long as a client waits for a silent server: it turns to the others when they elect.
@@ -60,7 +60,7 @@ class HistoryUnderPartitionsTest {
   private static FakeClocks clocks;
   private static CutNetwork network;
   private static LocalCluster cluster;
-  private static Optional<PluggedDisk> disk = Optional.empty();
+  private static Optional<PowerCutDisk> disk = Optional.empty();
 
   @BeforeAll
   static void start() {
@@ -74,7 +74,7 @@ class HistoryUnderPartitionsTest {
               network.enter(server);
               if (server.name().equals(ContentFaults.AILING)) {
                 Path data = server.directory().resolve("data");
-                disk = Optional.of(PluggedDisk.under(data, DISK_MEBIBYTES));
+                disk = Optional.of(PowerCutDisk.under(data, DISK_MEBIBYTES));
               } else if (!ContentFaults.NODES.contains(server.name())) {
                 clocks.give(server);
               }
@@ -83,7 +83,7 @@ class HistoryUnderPartitionsTest {
 
   @AfterAll
   static void stop() {
-    disk.ifPresent(PluggedDisk::close);
+    disk.ifPresent(PowerCutDisk::close);
     cluster.close();
     network.close();
   }
@@ -160,6 +160,6 @@ class HistoryUnderPartitionsTest {
   }
 
   private static void awaitOtherLeader(String leader) {
-    await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
+    await().atMost(TIMEOUT).until(() -> !cluster.awaitLeader(DATA_GROUP).equals(leader));
   }
 }

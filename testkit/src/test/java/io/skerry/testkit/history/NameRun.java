@@ -39,7 +39,7 @@ final class NameRun {
 
   private static final int FAULTS = Integer.getInteger("history.faults", 3);
   private static final Duration CALL = Duration.ofSeconds(20);
-  private static final int MINUTES_MAX = 15;
+  private static final int MAX_MINUTES = 15;
   private static final Duration POLL = Duration.ofMillis(10);
 
   /// Of each latecomer. One old answer may happen to be true.
@@ -215,7 +215,7 @@ final class NameRun {
       running.add(threads.submit(() -> disturb(own, fault)));
       try {
         for (Future<?> future : running) {
-          future.get(MINUTES_MAX, TimeUnit.MINUTES);
+          future.get(MAX_MINUTES, TimeUnit.MINUTES);
         }
       } finally {
         threads.shutdownNow();
@@ -265,7 +265,7 @@ final class NameRun {
 
   private void awaitBegun(int calls) {
     await()
-        .atMost(Duration.ofMinutes(MINUTES_MAX))
+        .atMost(Duration.ofMinutes(MAX_MINUTES))
         .pollInterval(POLL)
         .until(() -> next.get() >= calls);
   }

@@ -11,7 +11,7 @@ final class Pieces {
   /// Stands for bytes that are no whole piece. Nobody writes it, so no order explains it.
   static final long TORN = -1;
 
-  static final int BYTES_MIN = 16;
+  static final int MIN_BYTES = 16;
   private static final int CHECKSUM_AT = 4;
   private static final int NUMBER_AT = 8;
 
@@ -30,8 +30,8 @@ final class Pieces {
     List<Long> numbers = new ArrayList<>();
     ByteBuffer rest = ByteBuffer.wrap(content);
     while (rest.hasRemaining()) {
-      int length = rest.remaining() < BYTES_MIN ? 0 : rest.getInt(0);
-      if (length < BYTES_MIN
+      int length = rest.remaining() < MIN_BYTES ? 0 : rest.getInt(0);
+      if (length < MIN_BYTES
           || length > rest.remaining()
           || rest.getInt(CHECKSUM_AT) != checksum(rest, length)) {
         numbers.add(TORN);

@@ -22,10 +22,10 @@ class MountAttributesTest extends MountScene {
         stat -c %b image out/image
         """;
     // Without the count `tar` would read a tebibyte.
-    assertEquals("0\n24\n24", shell(folder("one"), "set -e; " + script));
+    assertEquals("0\n24\n24", shell(dir("one"), "set -e; " + script));
     assertEquals(3 * 4_096, files().stat(remote + "/out/image").storedBytes());
     files().punchHole(remote + "/image", 0, 1_024);
-    assertEquals("22", shell(folder("one"), "stat -c %b image"));
+    assertEquals("22", shell(dir("one"), "stat -c %b image"));
   }
 
   @Test
@@ -41,12 +41,12 @@ class MountAttributesTest extends MountScene {
         print(before, waiting.st_blocks > 0, waiting.st_ctime_ns >= waiting.st_mtime_ns)
         print(os.fstat(f).st_blocks)
         """;
-    assertEquals("0 True True\n1", python(folder("one"), script));
+    assertEquals("0 True True\n1", python(dir("one"), script));
   }
 
   @Test
   void whatIsWrittenThroughAMappingIsNoHole() throws Exception {
-    shell(folder("one"), "truncate -s 1M image");
+    shell(dir("one"), "truncate -s 1M image");
     String script =
         """
         import mmap
@@ -57,9 +57,9 @@ class MountAttributesTest extends MountScene {
         pages[8192:8196] = b'data'
         print(before, os.fstat(looks).st_blocks, os.lseek(looks, 8192, os.SEEK_DATA))
         """;
-    assertEquals("0 2048 8192", python(folder("one"), script));
+    assertEquals("0 2048 8192", python(dir("one"), script));
     await("the end of the mapping to count")
-        .until(() -> shell(folder("one"), "stat -c %b image").equals("8"));
+        .until(() -> shell(dir("one"), "stat -c %b image").equals("8"));
   }
 
   @Test
@@ -73,7 +73,7 @@ class MountAttributesTest extends MountScene {
           os.close(f)
           print(os.stat(name).st_mtime_ns // 10**9)
         """;
-    assertEquals("-9223372036\n9223372036", python(folder("one"), script));
+    assertEquals("-9223372036\n9223372036", python(dir("one"), script));
     assertArrayEquals(new byte[] {'x'}, stored("early"));
   }
 
@@ -89,13 +89,13 @@ class MountAttributesTest extends MountScene {
         print(*['%o %d' % (os.fstat(f).st_mode, os.fstat(f).st_nlink) for f in held])
         print(os.listdir(held[0]), os.path.exists('removed'), os.path.exists('fifo'))
         """;
-    assertEquals("40710 0 40711 0 10600 0\n[] False False", python(folder("one"), script));
+    assertEquals("40710 0 40711 0 10600 0\n[] False False", python(dir("one"), script));
   }
 
   @Test
   void aListingGivesTheNumberOfItsParent() throws Exception {
-    Path folder = folder("one");
-    Files.createDirectory(folder.resolve("inner"));
+    Path dir = dir("one");
+    Files.createDirectory(dir.resolve("inner"));
     String script =
         """
         libc.opendir.restype = ctypes.c_void_p
@@ -105,6 +105,6 @@ class MountAttributesTest extends MountScene {
         """;
     assertEquals(
         files().stat(remote + "/inner").inode() + " " + files().stat(remote).inode(),
-        python(folder, script));
+        python(dir, script));
   }
 }

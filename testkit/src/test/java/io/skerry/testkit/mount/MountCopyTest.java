@@ -23,8 +23,8 @@ class MountCopyTest extends MountScene {
   private static final int LARGE = 64 << 20;
 
   /// Requests that carry content.
-  private static long carrying(Path folder) throws IOException {
-    return MountRequests.count(folder, "READ") + MountRequests.count(folder, "WRITE");
+  private static long carrying(Path dir) throws IOException {
+    return MountRequests.count(dir, "READ") + MountRequests.count(dir, "WRITE");
   }
 
   private static void run(String... command) throws Exception {
@@ -41,37 +41,37 @@ class MountCopyTest extends MountScene {
       writer.write(Files.readAllBytes(local), 0, LARGE);
     }
     files().setMode(remote + "/original", 0444);
-    Path folder = mount("one").folder();
-    Path original = folder.resolve("original");
-    long carrying = carrying(folder);
+    Path dir = mount("one").dir();
+    Path original = dir.resolve("original");
+    long carrying = carrying(dir);
 
-    Files.copy(original, folder.resolve("copy"));
-    run("cp", "-p", original.toString(), folder.resolve("of-cp").toString());
+    Files.copy(original, dir.resolve("copy"));
+    run("cp", "-p", original.toString(), dir.resolve("of-cp").toString());
 
-    assertEquals(carrying, carrying(folder), "requests of the kernel with content");
-    assertEquals(-1, Files.mismatch(local, folder.resolve("of-cp")));
+    assertEquals(carrying, carrying(dir), "requests of the kernel with content");
+    assertEquals(-1, Files.mismatch(local, dir.resolve("of-cp")));
     Files.setPosixFilePermissions(
-        folder.resolve("copy"), PosixFilePermissions.fromString("rw-------"));
+        dir.resolve("copy"), PosixFilePermissions.fromString("rw-------"));
     int place = 17_000_000;
-    try (FileChannel copy = FileChannel.open(folder.resolve("copy"), READ, WRITE)) {
+    try (FileChannel copy = FileChannel.open(dir.resolve("copy"), READ, WRITE)) {
       byte other = (byte) ~read(copy, place, 1)[0];
       copy.write(ByteBuffer.wrap(new byte[] {other}), place);
     }
-    assertEquals(place, Files.mismatch(local, folder.resolve("copy")));
+    assertEquals(place, Files.mismatch(local, dir.resolve("copy")));
     assertEquals(-1, Files.mismatch(local, original));
     Files.delete(original);
-    assertEquals(-1, Files.mismatch(local, folder.resolve("of-cp")));
+    assertEquals(-1, Files.mismatch(local, dir.resolve("of-cp")));
   }
 
   /// Of places that fit nothing, with bytes that nobody has saved yet, too little to be shared, and
   /// within one file.
   @Test
   void anyStretchIsCopiedRight() throws Exception {
-    Path folder = mount("one").folder();
+    Path dir = mount("one").dir();
     byte[] source = bytes(5_000_000);
     byte[] target = bytes(3_000_000);
-    try (FileChannel from = FileChannel.open(folder.resolve("from"), CREATE, READ, WRITE);
-        FileChannel to = FileChannel.open(folder.resolve("to"), CREATE, READ, WRITE)) {
+    try (FileChannel from = FileChannel.open(dir.resolve("from"), CREATE, READ, WRITE);
+        FileChannel to = FileChannel.open(dir.resolve("to"), CREATE, READ, WRITE)) {
       from.write(ByteBuffer.wrap(source), 0);
       to.write(ByteBuffer.wrap(target), 0);
       for (int[] copy :
@@ -93,8 +93,8 @@ class MountCopyTest extends MountScene {
     assertArrayEquals(source, stored("from"));
     assertArrayEquals(target, stored("to"));
     long shared =
-        MountRequests.count(folder, "COPY_FILE_RANGE")
-            + MountRequests.count(folder, "COPY_FILE_RANGE_64");
+        MountRequests.count(dir, "COPY_FILE_RANGE")
+            + MountRequests.count(dir, "COPY_FILE_RANGE_64");
     assertTrue(shared >= 3, "the kernel has asked for copies: " + shared);
   }
 
@@ -102,13 +102,13 @@ class MountCopyTest extends MountScene {
   /// the target open sees what is stored.
   @Test
   void aSourceThatAnotherClientReplacesIsCopiedWhole() throws Exception {
-    Path folder = mount("one").folder();
+    Path dir = mount("one").dir();
     byte[] old = bytes(2_000_000);
     byte[] fresh = bytes(2_000_001);
-    Files.write(folder.resolve("from"), old);
-    Files.write(folder.resolve("to"), bytes(100));
-    try (FileChannel from = FileChannel.open(folder.resolve("from"), READ);
-        FileChannel to = FileChannel.open(folder.resolve("to"), READ, WRITE)) {
+    Files.write(dir.resolve("from"), old);
+    Files.write(dir.resolve("to"), bytes(100));
+    try (FileChannel from = FileChannel.open(dir.resolve("from"), READ);
+        FileChannel to = FileChannel.open(dir.resolve("to"), READ, WRITE)) {
       assertArrayEquals(old, read(from, 0, old.length));
       assertArrayEquals(bytes(100), read(to, 0, 100));
       CreateOptions replacing = CreateOptions.defaults().overwriting();

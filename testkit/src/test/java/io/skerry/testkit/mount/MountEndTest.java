@@ -25,7 +25,7 @@ class MountEndTest extends MountScene {
   @Test
   void aMountInUseStaysAndOneThatIsUnmountedLeavesNothing() throws Exception {
     MountProcess mount = mount("one");
-    Path file = mount.folder().resolve("file");
+    Path file = mount.dir().resolve("file");
     try (FileChannel open = FileChannel.open(file, CREATE, WRITE)) {
       open.write(ByteBuffer.wrap(bytes(10)));
       IllegalStateException busy = assertThrows(IllegalStateException.class, mount::unmount);
@@ -40,7 +40,7 @@ class MountEndTest extends MountScene {
   @Test
   void aMountThatIsStoppedWritesWhatOpenFilesHave() throws Exception {
     MountProcess mount = mount("one");
-    try (FileChannel open = FileChannel.open(mount.folder().resolve("file"), CREATE, WRITE)) {
+    try (FileChannel open = FileChannel.open(mount.dir().resolve("file"), CREATE, WRITE)) {
       open.write(ByteBuffer.wrap(bytes(70_000)));
       mount.stop();
       assertArrayEquals(bytes(70_000), stored("file"));
@@ -55,20 +55,20 @@ class MountEndTest extends MountScene {
   @Test
   void aKilledMountLeavesNobodyHangingAndIsMountedAgain() throws Exception {
     MountProcess mount = mount("one");
-    Files.write(mount.folder().resolve("kept"), bytes(1_000));
+    Files.write(mount.dir().resolve("kept"), bytes(1_000));
     Process writer =
-        new ProcessBuilder("dd", "if=/dev/zero", "of=" + mount.folder().resolve("big"), "bs=64k")
+        new ProcessBuilder("dd", "if=/dev/zero", "of=" + mount.dir().resolve("big"), "bs=64k")
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     await()
         .atMost(Duration.ofSeconds(30))
-        .until(() -> Files.size(mount.folder().resolve("big")) > 1 << 20);
+        .until(() -> Files.size(mount.dir().resolve("big")) > 1 << 20);
     mount.kill();
     assertTrue(writer.waitFor(20, TimeUnit.SECONDS), "the writer hangs");
     assertTrue(writer.exitValue() != 0);
-    assertThrows(IOException.class, () -> Files.size(mount.folder().resolve("kept")));
-    Path again = mount("one").folder();
+    assertThrows(IOException.class, () -> Files.size(mount.dir().resolve("kept")));
+    Path again = mount("one").dir();
     assertArrayEquals(bytes(1_000), Files.readAllBytes(again.resolve("kept")));
     Files.write(again.resolve("new"), bytes(10));
   }
@@ -101,7 +101,7 @@ class MountEndTest extends MountScene {
     MountProcess mount = mount("one");
     Process inside =
         new ProcessBuilder("sh", "-c", "read -r line; exec ls")
-            .directory(mount.folder().toFile())
+            .directory(mount.dir().toFile())
             .start();
     shell(directory, "kill -STOP " + mount.pid());
     try {

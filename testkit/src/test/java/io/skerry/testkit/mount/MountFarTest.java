@@ -18,7 +18,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -76,7 +76,9 @@ class MountFarTest {
     started.push(cluster);
     try (Skerry admin = cluster.connect("admin")) {
       // One metadata server keeps contents only where one copy will do.
-      admin.cluster().createNamespace(NamespaceSpec.of("far").withOwner("alice").withCopies(1, 1));
+      admin
+          .cluster()
+          .createNamespace(NamespaceSpec.of("far").withOwner("alice").withReplicas(1, 1));
     }
     line = FaultProxy.before(cluster.metadataServers().getFirst());
     started.push(line);
@@ -109,50 +111,49 @@ class MountFarTest {
       Contents.write(
           alice.files(), "/far/" + name + "/" + name(i), Contents.of(i, size.applyAsInt(i)));
     }
-    return mount.folder().resolve(name);
+    return mount.dir().resolve(name);
   }
 
-  private static void read(Path folder, int from, int to, IntUnaryOperator size)
-      throws IOException {
+  private static void read(Path dir, int from, int to, IntUnaryOperator size) throws IOException {
     for (int i = from; i < to; i++) {
       assertArrayEquals(
-          Contents.of(i, size.applyAsInt(i)), Files.readAllBytes(folder.resolve(name(i))));
+          Contents.of(i, size.applyAsInt(i)), Files.readAllBytes(dir.resolve(name(i))));
     }
   }
 
-  private static void list(Path folder) throws IOException {
-    try (Stream<Path> entries = Files.list(folder)) {
+  private static void list(Path dir) throws IOException {
+    try (Stream<Path> entries = Files.list(dir)) {
       assertTrue(entries.count() >= FILES);
     }
   }
 
   /// Reads the first half; answers whether much of the second has come along.
-  private boolean readsAhead(Path folder) throws IOException {
-    list(folder);
+  private boolean readsAhead(Path dir) throws IOException {
+    list(dir);
     long before = line.replyBytes();
-    read(folder, 0, FILES / 2, _ -> SMALL);
+    read(dir, 0, FILES / 2, _ -> SMALL);
     return line.replyBytes() - before > 0.8 * FILES * SMALL;
   }
 
   /// Until files have come ahead, and not again.
-  private void awaitUsed(Path folder) {
+  private void awaitUsed(Path dir) {
     eventually(
         () -> {
           long before = line.replyBytes();
-          boolean ahead = readsAhead(folder);
-          read(folder, FILES / 2, FILES, _ -> SMALL);
+          boolean ahead = readsAhead(dir);
+          read(dir, FILES / 2, FILES, _ -> SMALL);
           return ahead && line.replyBytes() - before < 1.4 * FILES * SMALL;
         });
   }
 
   @Test
   void whatWasOpenedAheadIsUsedUnlessItHasChanged() throws IOException {
-    Path folder = filled("changing", _ -> SMALL);
-    awaitUsed(folder);
+    Path dir = filled("changing", _ -> SMALL);
+    awaitUsed(dir);
     eventually(
         () -> {
-          read(folder, FILES / 2, FILES, _ -> SMALL); // what is left of the last attempt
-          return readsAhead(folder);
+          read(dir, FILES / 2, FILES, _ -> SMALL); // what is left of the last attempt
+          return readsAhead(dir);
         });
 
     Contents.overwrite(alice.files(), "/far/changing/10", Contents.of(99, SMALL));
@@ -160,20 +161,20 @@ class MountFarTest {
     alice.files().rename("/far/changing/19", "/far/changing/12", true);
 
     assertThrows(
-        AccessDeniedException.class, () -> Files.newInputStream(folder.resolve("11")).close());
-    assertArrayEquals(Contents.of(99, SMALL), Files.readAllBytes(folder.resolve("10")));
-    assertArrayEquals(Contents.of(19, SMALL), Files.readAllBytes(folder.resolve("12")));
+        AccessDeniedException.class, () -> Files.newInputStream(dir.resolve("11")).close());
+    assertArrayEquals(Contents.of(99, SMALL), Files.readAllBytes(dir.resolve("10")));
+    assertArrayEquals(Contents.of(19, SMALL), Files.readAllBytes(dir.resolve("12")));
   }
 
   @Test
   void aWriterCanStillGiveUpHisNewFile() throws IOException {
     alice.files().makeDirectory("/far/given-up", 0755);
     FileWriter writer = alice.files().create("/far/given-up/05-new", CreateOptions.defaults());
-    Path folder = filled("given-up", _ -> SMALL);
-    assertTrue(Files.exists(folder.resolve("05-new")));
-    awaitUsed(folder);
+    Path dir = filled("given-up", _ -> SMALL);
+    assertTrue(Files.exists(dir.resolve("05-new")));
+    awaitUsed(dir);
     writer.abort();
-    assertFalse(Files.exists(folder.resolve("05-new")));
+    assertFalse(Files.exists(dir.resolve("05-new")));
   }
 
   /// Some rounds fall between the kernel's lookup and its wish to create.
@@ -193,7 +194,7 @@ class MountFarTest {
         Callable<?> naming =
             () -> link ? files.createSymbolicLink(name, victim) : files.createLink(name, victim);
         Future<?> named = other.schedule(naming, millis, TimeUnit.MILLISECONDS);
-        Path path = mount.folder().resolve(directory + "/x");
+        Path path = mount.dir().resolve(directory + "/x");
         try (FileChannel made =
             FileChannel.open(path, CREATE, READ, WRITE, LinkOption.NOFOLLOW_LINKS)) {
           assertEquals(0, made.size());
@@ -211,17 +212,17 @@ class MountFarTest {
   @Test
   void contentsOfAnySizeAreRight() throws IOException {
     IntUnaryOperator size = number -> (FILES - 1 - number) * 40_001;
-    Path folder = filled("sizes", size);
+    Path dir = filled("sizes", size);
     awaitUsed(filled("younger", _ -> SMALL));
-    list(folder);
-    read(folder, 0, FILES, size);
+    list(dir);
+    read(dir, 0, FILES, size);
   }
 
   @Test
   void anExtendedAttributeShowsAtOnceAndWhenItHasRested() throws IOException {
-    Path folder = filled("attributes", _ -> SMALL);
-    var view = Files.getFileAttributeView(folder.resolve("05"), UserDefinedFileAttributeView.class);
-    awaitUsed(folder);
+    Path dir = filled("attributes", _ -> SMALL);
+    var view = Files.getFileAttributeView(dir.resolve("05"), UserDefinedFileAttributeView.class);
+    awaitUsed(dir);
     assertEquals(List.of(), view.list());
     alice
         .files()
@@ -245,7 +246,7 @@ class MountFarTest {
                   .withServers(List.of(line.address()))
                   .withLeaderHints(LeaderHints.inMemory());
           try (Skerry bob = Skerry.connect(far.withMetadataCacheBytes(8 << 20))) {
-            KeptFiles kept = KeptFiles.of(bob.files());
+            CachedFiles kept = CachedFiles.of(bob.files());
             eventually(() -> bob.files().exists("/far") && kept.far("/far"));
             for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
               assertEquals(0, bob.files().stat("/far/" + path).size());

@@ -96,11 +96,10 @@ class MountForOthersTest {
             "allow_other",
             remote);
     mounts.add(mount);
-    return mount.folder();
+    return mount.dir();
   }
 
-  private static Process start(Path folder, int uid, String groups, String script)
-      throws IOException {
+  private static Process start(Path dir, int uid, String groups, String script) throws IOException {
     List<String> command =
         List.of(
             "setpriv",
@@ -109,13 +108,13 @@ class MountForOthersTest {
             groups.isEmpty() ? "--clear-groups" : "--groups=" + groups,
             "sh",
             "-c",
-            "cd " + folder + " && " + script);
+            "cd " + dir + " && " + script);
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   /// What a shell of some user prints; "-" and what it says last if it fails.
-  private static String run(Path folder, int uid, String groups, String script) throws Exception {
-    return ended(start(folder, uid, groups, script), script);
+  private static String run(Path dir, int uid, String groups, String script) throws Exception {
+    return ended(start(dir, uid, groups, script), script);
   }
 
   private static String ended(Process process, String script) throws Exception {
@@ -134,24 +133,24 @@ class MountForOthersTest {
         new IdRange(alicesNumber, alicesNumber),
         new IdRange(STRANGER, STRANGER),
         new IdRange(NOBODY, NOBODY));
-    Path folder = mount("bob");
+    Path dir = mount("bob");
     String write = "umask 077; echo hers > private; echo all > common; chmod 666 common";
-    assertEquals("", run(folder, alicesNumber, "", write));
+    assertEquals("", run(dir, alicesNumber, "", write));
     FileStatus made = alice.orElseThrow().files().stat(remote + "/private");
     assertEquals("alice", made.owner());
 
-    refused("Permission denied", run(folder, STRANGER, "", "cat private"));
-    assertEquals("hers", run(folder, alicesNumber, "", "cat private"));
-    assertEquals("all", run(folder, STRANGER, "", "cat common && echo his >> common"));
-    assertEquals("all\nhis", run(folder, alicesNumber, "", "cat common"));
-    refused("Operation not permitted", run(folder, STRANGER, "", "chmod 600 common"));
-    String own = run(folder, STRANGER, "", "echo x > own; stat -c '%u %g' own");
+    refused("Permission denied", run(dir, STRANGER, "", "cat private"));
+    assertEquals("hers", run(dir, alicesNumber, "", "cat private"));
+    assertEquals("all", run(dir, STRANGER, "", "cat common && echo his >> common"));
+    assertEquals("all\nhis", run(dir, alicesNumber, "", "cat common"));
+    refused("Operation not permitted", run(dir, STRANGER, "", "chmod 600 common"));
+    String own = run(dir, STRANGER, "", "echo x > own; stat -c '%u %g' own");
     assertEquals(STRANGER + " " + STRANGER, own);
-    assertEquals("no", run(folder, STRANGER, "", "test -r private || echo no"));
+    assertEquals("no", run(dir, STRANGER, "", "test -r private || echo no"));
 
-    refused("Permission denied", run(folder, 0, "", "cat private"));
-    assertEquals(NOBODY + "", run(folder, 0, "", "echo x > roots; stat -c %u roots"));
-    refused("Operation not permitted", run(folder, 0, "", "chown 0 common"));
+    refused("Permission denied", run(dir, 0, "", "cat private"));
+    assertEquals(NOBODY + "", run(dir, 0, "", "echo x > roots; stat -c %u roots"));
+    refused("Operation not permitted", run(dir, 0, "", "chown 0 common"));
   }
 
   /// The kernel would let him, if it kept names here as it does for a single user (ADR 0146).
@@ -171,47 +170,47 @@ class MountForOthersTest {
         """
             .formatted(STRANGER);
 
-    Path folder = mount("admin");
-    assertEquals("0", MountScene.python(folder, script));
-    assertEquals("open", MountScene.shell(folder, "ls closed"));
-    assertEquals(0, MountRequests.count(folder, "READDIRPLUS"), "nor those of listings");
+    Path dir = mount("admin");
+    assertEquals("0", MountScene.python(dir, script));
+    assertEquals("open", MountScene.shell(dir, "ls closed"));
+    assertEquals(0, MountRequests.count(dir, "READDIRPLUS"), "nor those of listings");
   }
 
   /// Who reads a file that somebody else writes does not take the writing over.
   @Test
   void aReaderDoesNotStandInTheWayOfTheWriter() throws Exception {
     allow(new IdRange(alicesNumber, alicesNumber), new IdRange(STRANGER, STRANGER));
-    Path folder = mount("bob");
-    assertEquals("", run(folder, alicesNumber, "", "umask 022; echo 0 > log"));
-    Process writer = start(folder, alicesNumber, "", "cat >> log");
+    Path dir = mount("bob");
+    assertEquals("", run(dir, alicesNumber, "", "umask 022; echo 0 > log"));
+    Process writer = start(dir, alicesNumber, "", "cat >> log");
     try (Writer to = writer.outputWriter()) {
       for (String line : List.of("1", "2")) {
         to.write(line + "\n");
         to.flush();
         await() // the writer's own see it before it is committed
             .atMost(Duration.ofSeconds(SECONDS))
-            .until(() -> run(folder, alicesNumber, "", "cat log").endsWith(line));
-        assertTrue(run(folder, STRANGER, "", "cat log").endsWith(line));
-        refused("Operation not permitted", run(folder, STRANGER, "", "chmod 666 log"));
+            .until(() -> run(dir, alicesNumber, "", "cat log").endsWith(line));
+        assertTrue(run(dir, STRANGER, "", "cat log").endsWith(line));
+        refused("Operation not permitted", run(dir, STRANGER, "", "chmod 666 log"));
       }
     }
     assertEquals("", ended(writer, "cat"));
-    assertEquals("0\n1\n2", run(folder, STRANGER, "", "cat log"));
+    assertEquals("0\n1\n2", run(dir, STRANGER, "", "cat log"));
   }
 
   @Test
   void supplementaryGroupsOfTheProcessCount() throws Exception {
     allow(new IdRange(STRANGER, STRANGER + 1));
-    Path folder = mount("bob");
+    Path dir = mount("bob");
     String write = "umask 027; echo ours > shared; chgrp " + GROUP + " shared";
-    assertEquals("", run(folder, STRANGER, GROUP + ",47300", write));
-    assertEquals("ours", run(folder, STRANGER + 1, "47300," + GROUP, "cat shared"));
-    refused("Permission denied", run(folder, STRANGER + 1, "47300", "cat shared"));
+    assertEquals("", run(dir, STRANGER, GROUP + ",47300", write));
+    assertEquals("ours", run(dir, STRANGER + 1, "47300," + GROUP, "cat shared"));
+    refused("Permission denied", run(dir, STRANGER + 1, "47300", "cat shared"));
     for (String lineEnd : List.of("\\r", "\\n")) {
       String posing = "printf '" + lineEnd + "Groups: " + GROUP + "' > /proc/self/comm";
-      refused("Permission denied", run(folder, STRANGER + 1, "", posing + " && read x < shared"));
+      refused("Permission denied", run(dir, STRANGER + 1, "", posing + " && read x < shared"));
     }
-    refused("Operation not permitted", run(folder, STRANGER, "", "chgrp 47300 shared"));
+    refused("Operation not permitted", run(dir, STRANGER, "", "chgrp 47300 shared"));
   }
 
   @Test
@@ -230,40 +229,40 @@ class MountForOthersTest {
   @Test
   void whatOneWasToldTheKernelShowsToNoOther() throws Exception {
     allow(new IdRange(STRANGER, STRANGER));
-    String folder = mount("bob").toString();
+    String dir = mount("bob").toString();
     Process looking =
         start(
             directory,
             STRANGER,
             "",
-            "for i in $(seq 60); do test -d " + folder + " || exit; sleep 0.05; done");
+            "for i in $(seq 60); do test -d " + dir + " || exit; sleep 0.05; done");
     while (looking.isAlive()) {
-      refused("Operation not permitted", run(directory, STRANGER + 1, "", "stat -c %s " + folder));
+      refused("Operation not permitted", run(directory, STRANGER + 1, "", "stat -c %s " + dir));
     }
     assertEquals("", ended(looking, "looking"));
   }
 
   @Test
   void nobodyReadsOnByTheRightOfWhoHasOpenedItAfterHim() throws Exception {
-    Path folder = mount("admin");
-    assertEquals("", run(folder, alicesNumber, "", "truncate -s 1M f && chmod 644 f"));
+    Path dir = mount("admin");
+    assertEquals("", run(dir, alicesNumber, "", "truncate -s 1M f && chmod 644 f"));
     // Past the kernel's pages, which are there for all who have it open.
     String reading =
         "exec 3<f; touch opened; for i in $(seq 500); do"
             + " dd iflag=direct count=1 status=none of=/dev/null <&3 || exit; sleep 0.1; done";
-    Process stranger = start(folder, STRANGER, "", reading);
-    await().atMost(Duration.ofSeconds(SECONDS)).until(() -> Files.exists(folder.resolve("opened")));
-    assertEquals("", run(folder, alicesNumber, "", "exec 3<f; chmod 600 f"));
+    Process stranger = start(dir, STRANGER, "", reading);
+    await().atMost(Duration.ofSeconds(SECONDS)).until(() -> Files.exists(dir.resolve("opened")));
+    assertEquals("", run(dir, alicesNumber, "", "exec 3<f; chmod 600 f"));
     refused("Permission denied", ended(stranger, reading));
   }
 
   @Test
   void aDescriptorStaysWithItsFileWhoeverElseOpensIt() throws Exception {
-    Path folder = mount("admin");
+    Path dir = mount("admin");
     String changing = "echo > f; chmod 644 f; exec 3<f; echo; read go; chmod 640 /dev/fd/3";
-    Process owner = start(folder, alicesNumber, "", changing);
+    Process owner = start(dir, alicesNumber, "", changing);
     assertEquals('\n', owner.getInputStream().read());
-    assertEquals("", run(folder, 0, "", "exec 3<>f"));
+    assertEquals("", run(dir, 0, "", "exec 3<>f"));
     alice.orElseThrow().files().rename(remote + "/f", remote + "/moved", false);
     owner.getOutputStream().close();
     assertEquals("", ended(owner, changing));
@@ -272,8 +271,8 @@ class MountForOthersTest {
 
   @Test
   void nobodyLeadsAChangeOfRootsToAnotherFile() throws Exception {
-    Path folder = mount("admin");
-    assertEquals("", run(folder, 0, "", "umask 077; echo > victim; echo > f; ln -s victim link"));
+    Path dir = mount("admin");
+    assertEquals("", run(dir, 0, "", "umask 077; echo > victim; echo > f; ln -s victim link"));
     // As lchmod does it.
     String changing =
         """
@@ -284,7 +283,7 @@ class MountForOthersTest {
           for i in range(200):
             with contextlib.suppress(OSError): os.chmod(file, 0o666)"
         """;
-    Process root = start(folder, 0, "", changing);
+    Process root = start(dir, 0, "", changing);
     assertEquals('\n', root.getInputStream().read());
     while (root.isAlive()) {
       alice.orElseThrow().files().exchange(remote + "/f", remote + "/link");
@@ -296,12 +295,12 @@ class MountForOthersTest {
 
   @Test
   void whoWritesTakesSetIdBitsAwayThoughRootHasOpenedItAfterHim() throws Exception {
-    Path folder = mount("admin");
+    Path dir = mount("admin");
     for (String change : List.of("echo x >&3", "perl -e 'truncate STDOUT, 1' >&3")) {
-      assertEquals("", run(folder, 0, "", "echo program > f; chmod 4777 f"));
-      Process stranger = start(folder, STRANGER, "", "exec 3<>f; echo; read go; " + change);
+      assertEquals("", run(dir, 0, "", "echo program > f; chmod 4777 f"));
+      Process stranger = start(dir, STRANGER, "", "exec 3<>f; echo; read go; " + change);
       assertEquals('\n', stranger.getInputStream().read());
-      assertEquals("", run(folder, 0, "", "exec 3<>f"));
+      assertEquals("", run(dir, 0, "", "exec 3<>f"));
 
       stranger.getOutputStream().close();
       assertEquals("", ended(stranger, change));
@@ -311,29 +310,29 @@ class MountForOthersTest {
 
   @Test
   void onlyWhoMayRunAProgramDoes() throws Exception {
-    Path folder = mount("admin");
-    assertEquals("", run(folder, alicesNumber, "", "cp /bin/true . && chmod 744 true && ./true"));
-    assertEquals("", run(folder, 0, "", "./true"));
-    refused("Permission denied", run(folder, STRANGER, "", "./true"));
+    Path dir = mount("admin");
+    assertEquals("", run(dir, alicesNumber, "", "cp /bin/true . && chmod 744 true && ./true"));
+    assertEquals("", run(dir, 0, "", "./true"));
+    refused("Permission denied", run(dir, STRANGER, "", "./true"));
   }
 
   @Test
   void anAdministratorsMountLeavesItsPowerToRootAlone() throws Exception {
-    Path folder = mount("admin");
-    assertEquals("", run(folder, alicesNumber, "", "umask 077; echo hers > private"));
-    assertEquals("hers", run(folder, 0, "", "cat private; chown " + STRANGER + " private"));
-    assertEquals("hers", run(folder, STRANGER, "", "cat private"));
-    refused("Permission denied", run(folder, alicesNumber, "", "cat private"));
-    refused("Operation not permitted", run(folder, STRANGER, "", "chown 0 private"));
+    Path dir = mount("admin");
+    assertEquals("", run(dir, alicesNumber, "", "umask 077; echo hers > private"));
+    assertEquals("hers", run(dir, 0, "", "cat private; chown " + STRANGER + " private"));
+    assertEquals("hers", run(dir, STRANGER, "", "cat private"));
+    refused("Permission denied", run(dir, alicesNumber, "", "cat private"));
+    refused("Operation not permitted", run(dir, STRANGER, "", "chown 0 private"));
   }
 
   @Test
   void devicesKeepTheirNumbersAndAreNotOpened() throws Exception {
-    Path folder = mount("admin");
+    Path dir = mount("admin");
     String make = "mknod null c 1 3 && mknod disk b 259 70000 && stat -c '%A %t %T' null disk";
-    assertEquals("crw------- 1 3\nbrw------- 103 11170", run(folder, 0, "", "umask 077; " + make));
+    assertEquals("crw------- 1 3\nbrw------- 103 11170", run(dir, 0, "", "umask 077; " + make));
     assertEquals(259L << 32 | 70_000, alice.orElseThrow().files().stat(remote + "/disk").device());
-    refused("Permission denied", run(folder, 0, "", "cat null"));
+    refused("Permission denied", run(dir, 0, "", "cat null"));
   }
 
   @Test

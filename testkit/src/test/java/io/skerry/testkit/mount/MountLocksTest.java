@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// Locks of programs in two mounts of one directory, by flock(2) and by fcntl(2), which the JDK
 /// uses for its file locks.
 final class MountLocksTest extends MountScene {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static Process flock(Path file, String... rest) throws IOException {
     List<String> command = new ArrayList<>(List.of("flock"));
@@ -35,7 +35,7 @@ final class MountLocksTest extends MountScene {
   }
 
   private static int ended(Process process) throws InterruptedException {
-    assertTrue(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "flock does not end");
+    assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "flock does not end");
     return process.exitValue();
   }
 
@@ -46,11 +46,11 @@ final class MountLocksTest extends MountScene {
 
   @Test
   void flockOfOneMountKeepsTheOtherOut() throws Exception {
-    Path one = folder("one").resolve("f");
-    Path other = folder("other").resolve("f");
+    Path one = dir("one").resolve("f");
+    Path other = dir("other").resolve("f");
     Files.createFile(one);
     Process holder = flock(one, "cat");
-    await().atMost(PATIENCE).until(() -> taken(other));
+    await().atMost(TIMEOUT).until(() -> taken(other));
     List<Process> waiting = new ArrayList<>();
     for (int i = 0; i < 24; i++) { // more than the mount has threads
       waiting.add(flock(other, "true"));
@@ -66,15 +66,15 @@ final class MountLocksTest extends MountScene {
       assertEquals(0, ended(process));
     }
     // The kernel tells a mount that a file is closed without waiting for the answer.
-    await().atMost(PATIENCE).until(() -> !taken(one));
+    await().atMost(TIMEOUT).until(() -> !taken(one));
   }
 
   @Test
   void aLockShowsWhatOthersHaveWrittenThoughOwnBytesWait() throws Exception {
-    Path one = folder("one").resolve("f");
+    Path one = dir("one").resolve("f");
     Files.write(one, new byte[100]);
     try (FileChannel a = FileChannel.open(one, READ, WRITE);
-        FileChannel b = FileChannel.open(folder("other").resolve("f"), READ, WRITE)) {
+        FileChannel b = FileChannel.open(dir("other").resolve("f"), READ, WRITE)) {
       assertArrayEquals(new byte[100], read(a, 0, 100));
       a.write(ByteBuffer.wrap(new byte[] {1}), 0);
       try (FileLock _ = b.lock(1, 1, false)) {
@@ -88,7 +88,7 @@ final class MountLocksTest extends MountScene {
 
   @Test
   void theLockOfAnOpenFileDescriptionEndsWithIt() throws Exception {
-    Path one = folder("one").resolve("f");
+    Path one = dir("one").resolve("f");
     Files.createFile(one);
     // F_OFD_SETLK with F_WRLCK for all of the file; it holds that until its input ends.
     String script =
@@ -96,22 +96,22 @@ final class MountLocksTest extends MountScene {
             + " syswrite(STDOUT, '.'); <STDIN>";
     Process holder = new ProcessBuilder("perl", "-e", script, one.toString()).start();
     assertEquals('.', holder.getInputStream().read());
-    try (FileChannel other = FileChannel.open(folder("other").resolve("f"), READ, WRITE)) {
+    try (FileChannel other = FileChannel.open(dir("other").resolve("f"), READ, WRITE)) {
       assertNull(other.tryLock());
       holder.getOutputStream().close();
       assertEquals(0, ended(holder));
-      await().atMost(PATIENCE).until(() -> other.tryLock() != null);
+      await().atMost(TIMEOUT).until(() -> other.tryLock() != null);
     }
   }
 
   @Test
   void aMountThatIsKilledGivesItsLocksBack() throws Exception {
     MountProcess killed = mount("one");
-    Path one = killed.folder().resolve("f");
-    Path other = folder("other").resolve("f");
+    Path one = killed.dir().resolve("f");
+    Path other = dir("other").resolve("f");
     Files.createFile(one);
     Process holder = flock(one, "cat");
-    await().atMost(PATIENCE).until(() -> taken(other));
+    await().atMost(TIMEOUT).until(() -> taken(other));
     killed.kill();
     assertEquals(0, ended(flock(other, "true"))); // when its session has ended
     holder.destroyForcibly().waitFor();

@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Test;
 class MountPosixTest extends MountScene {
   @Test
   void whatAnotherClientDeletesOrReplacesLivesForThoseWhoHaveItOpen() throws Exception {
-    Path folder = folder("one");
-    Files.write(folder.resolve("read"), bytes(5_000));
-    Files.write(folder.resolve("written"), bytes(5_000));
-    Files.write(folder.resolve("new"), bytes(7));
-    try (FileChannel read = FileChannel.open(folder.resolve("read"), READ);
-        FileChannel written = FileChannel.open(folder.resolve("written"), READ, WRITE)) {
+    Path dir = dir("one");
+    Files.write(dir.resolve("read"), bytes(5_000));
+    Files.write(dir.resolve("written"), bytes(5_000));
+    Files.write(dir.resolve("new"), bytes(7));
+    try (FileChannel read = FileChannel.open(dir.resolve("read"), READ);
+        FileChannel written = FileChannel.open(dir.resolve("written"), READ, WRITE)) {
       files().delete(remote + "/read");
       files().rename(remote + "/new", remote + "/written", /* replace= */ true);
-      assertEquals(List.of("written"), names(folder));
+      assertEquals(List.of("written"), names(dir));
       assertEquals(5_000, read.size());
       assertArrayEquals(bytes(5_000), read(read, 0, 9_000));
 
@@ -43,17 +43,17 @@ class MountPosixTest extends MountScene {
       assertArrayEquals(bytes(300), read(written, 5_000, 1_000));
       written.truncate(100);
       assertEquals(100, written.size());
-      assertEquals("0", statOfOpen(folder.resolve("written"), "%h"));
-      assertArrayEquals(bytes(7), Files.readAllBytes(folder.resolve("written")));
+      assertEquals("0", statOfOpen(dir.resolve("written"), "%h"));
+      assertArrayEquals(bytes(7), Files.readAllBytes(dir.resolve("written")));
     }
   }
 
   @Test
   void whatAnotherClientMovesStaysTheSameForThoseWhoHaveItOpen() throws Exception {
-    Path folder = folder("one");
-    Files.write(folder.resolve("file"), bytes(5_000));
+    Path dir = dir("one");
+    Files.write(dir.resolve("file"), bytes(5_000));
     files().makeDirectory(remote + "/inner", 0755);
-    try (FileChannel open = FileChannel.open(folder.resolve("file"), READ, WRITE)) {
+    try (FileChannel open = FileChannel.open(dir.resolve("file"), READ, WRITE)) {
       files().rename(remote + "/file", remote + "/inner/moved", /* replace= */ true);
       open.write(ByteBuffer.wrap(bytes(300)), 5_000);
       open.force(true);
@@ -91,9 +91,9 @@ class MountPosixTest extends MountScene {
 
   @Test
   void aDefaultAclComesBeforeTheUmask() throws Exception {
-    Path folder = folder("one");
+    Path dir = dir("one");
     String make = "umask 027; echo x > file; mkdir inner; mkfifo pipe; stat -c %a file inner pipe";
-    assertEquals("640\n750\n640", shell(folder, make + "; rm -r file inner pipe"));
+    assertEquals("640\n750\n640", shell(dir, make + "; rm -r file inner pipe"));
     files()
         .attributes()
         .setDefaultAcl(
@@ -104,69 +104,68 @@ class MountPosixTest extends MountScene {
                 new AclEntry(AclEntry.Tag.OWNING_GROUP, "", 5),
                 new AclEntry(AclEntry.Tag.MASK, "", 7),
                 new AclEntry(AclEntry.Tag.OTHER, "", 4)));
-    assertEquals("664\n774\n664", shell(folder, make));
+    assertEquals("664\n774\n664", shell(dir, make));
   }
 
   @Test
   void holesAreFoundWithoutBeingRead() throws Exception {
-    Path folder = folder("one");
-    try (FileChannel open = FileChannel.open(folder.resolve("file"), CREATE, WRITE)) {
+    Path dir = dir("one");
+    try (FileChannel open = FileChannel.open(dir.resolve("file"), CREATE, WRITE)) {
       open.write(ByteBuffer.wrap(bytes(1_000)), 0);
       open.write(ByteBuffer.wrap(bytes(10)), 100_000);
     }
     String places = "import os; f=os.open('file',0); d=os.SEEK_DATA; h=os.SEEK_HOLE\n";
     String ask = "print(*[os.lseek(f,*x) for x in [(0,d),(0,h),(1000,d),(100005,h)]])";
-    assertEquals("0 1000 100000 100010", said(folder, "python3", "-c", places + ask));
+    assertEquals("0 1000 100000 100010", said(dir, "python3", "-c", places + ask));
   }
 
   @Test
   void aListingShowsWhatWasMadeSinceItsDirectoryWasOpened() throws Exception {
     String perl = "opendir D, '.'; mkdir 'x'; rewinddir D; print grep /x/, readdir D";
-    assertEquals("x", said(folder("one"), "perl", "-e", perl));
+    assertEquals("x", said(dir("one"), "perl", "-e", perl));
   }
 
   @Test
   void aKeptNameNeverLeadsToAnotherFile() throws Exception {
     Path home = Files.createDirectories(directory.resolve("home"));
     CliRun commands = CliRun.of(cluster.orElseThrow(), home, List.of("alice"));
-    Path folder = directory.resolve("kept");
-    mounts.add(MountProcess.start(commands, folder, "-o", "staleness=60", remote));
-    shell(folder, "echo one > a; ln a b; echo other > new");
+    Path dir = directory.resolve("kept");
+    mounts.add(MountProcess.start(commands, dir, "-o", "staleness=60", remote));
+    shell(dir, "echo one > a; ln a b; echo other > new");
     files().rename(remote + "/new", remote + "/b", /* replace= */ true);
-    said(folder, "perl", "-e", "truncate 'a', 0 or die $!");
+    said(dir, "perl", "-e", "truncate 'a', 0 or die $!");
     assertEquals(0, stored("a").length);
     assertEquals("other\n".length(), stored("b").length);
 
-    shell(folder, "echo two > c; ln c d");
+    shell(dir, "echo two > c; ln c d");
     files().delete(remote + "/d");
-    assertEquals("two", shell(folder, "cat c"));
+    assertEquals("two", shell(dir, "cat c"));
   }
 
   @Test
   void accessListsAreAmongTheNamesOfAttributes() throws Exception {
-    Path folder = folder("one");
+    Path dir = dir("one");
     files().attributes().setDefaultAcl(remote, files().attributes().acl(remote).access());
     // By the number of listxattr: the tools that would show it need not be installed.
     int call = System.getProperty("os.arch").equals("aarch64") ? 11 : 194;
     String perl =
         "$p = '.'; $b = ' ' x 99; syscall($ARGV[0] + 0, $p, $b, 99); print $b =~ /([\\w.]+)/";
-    assertEquals(
-        "system.posix_acl_default", said(folder, "perl", "-e", perl, Integer.toString(call)));
+    assertEquals("system.posix_acl_default", said(dir, "perl", "-e", perl, Integer.toString(call)));
   }
 
   @Test
   void whoHasMadeAFileThatNobodyMayWriteAppendsToIt() throws Exception {
     String perl =
         "use Fcntl; sysopen F, 'log', O_CREAT|O_WRONLY|O_APPEND, 0444; print F 'x'; close F or die";
-    said(folder("one"), "perl", "-e", perl);
+    said(dir("one"), "perl", "-e", perl);
     assertEquals(1, stored("log").length);
   }
 
   @Test
   void p1WhatIsAppendedSynchronouslyIsStoredWhenTheWriteReturns() throws Exception {
-    Path folder = folder("one");
+    Path dir = dir("one");
     for (StandardOpenOption how : List.of(StandardOpenOption.DSYNC, StandardOpenOption.SYNC)) {
-      Path log = folder.resolve(how.name());
+      Path log = dir.resolve(how.name());
       try (FileChannel open = FileChannel.open(log, CREATE, StandardOpenOption.APPEND, how)) {
         open.write(ByteBuffer.wrap(bytes(100)));
         assertArrayEquals(bytes(100), stored(how.name()));
@@ -177,7 +176,7 @@ class MountPosixTest extends MountScene {
   /// By `io_submit`, as databases write: the kernel sends no FSYNC after it.
   @Test
   void p1ADirectSynchronousWriteIsStoredWhenItIsReportedDone() throws Exception {
-    Files.write(folder("one").resolve("file"), new byte[4_096]);
+    Files.write(dir("one").resolve("file"), new byte[4_096]);
     String write =
         """
         import mmap, platform, struct
@@ -193,18 +192,18 @@ class MountPosixTest extends MountScene {
         call('syscall', events, ring, long(1), long(1), event, None)
         print(open(elsewhere, 'rb').read().count(b'x'))
         """;
-    String elsewhere = "elsewhere = '" + folder("other").resolve("file") + "'\n";
-    assertEquals("4096", python(folder("one"), elsewhere + write));
+    String elsewhere = "elsewhere = '" + dir("other").resolve("file") + "'\n";
+    assertEquals("4096", python(dir("one"), elsewhere + write));
   }
 
   /// The kernel cuts it into several requests, and sends an FSYNC after the last.
   @Test
   void aSynchronousWriteThroughTheKernelsCacheIsOneCommit() throws Exception {
-    Path folder = folder("one");
-    Files.createFile(folder.resolve("file"));
+    Path dir = dir("one");
+    Files.createFile(dir.resolve("file"));
     long before = files().stat(remote + "/file").version();
     String write = "print(os.write(os.open('file', os.O_WRONLY | os.O_DSYNC), b'x' * 1100000))";
-    assertEquals("1100000", python(folder, write));
+    assertEquals("1100000", python(dir, write));
     assertEquals(before + 1, files().stat(remote + "/file").version());
   }
 
@@ -218,22 +217,22 @@ class MountPosixTest extends MountScene {
         print(rename(b'a', b'b', exchange), rename(b'b', b'c', no_replace), end=' ')
         print(open('a/inner').read() + open('c').read())
         """;
-    shell(folder("one"), "printf 1 > a; mkdir b; printf 2 > b/inner");
-    assertEquals("EEXIST ENOENT ok ok 21", python(folder("one"), script));
-    assertEquals(List.of("a", "c"), names(folder("other")));
+    shell(dir("one"), "printf 1 > a; mkdir b; printf 2 > b/inner");
+    assertEquals("EEXIST ENOENT ok ok 21", python(dir("one"), script));
+    assertEquals(List.of("a", "c"), names(dir("other")));
     assertEquals(1, stored("a/inner").length);
   }
 
   @Test
   void aPunchedHoleReadsAsZerosAndTheSizeStays() throws Exception {
-    Path file = Files.write(folder("one").resolve("file"), bytes(20_000));
+    Path file = Files.write(dir("one").resolve("file"), bytes(20_000));
     String script =
         """
         f = os.open('file', os.O_RDWR)
         def punch(at, length): return call('fallocate', f, 3, long(at), long(length))
         print(punch(1000, 9000), punch(19000, 5000), os.lseek(f, 0, os.SEEK_HOLE))
         """;
-    assertEquals("ok ok 1000", python(folder("one"), script));
+    assertEquals("ok ok 1000", python(dir("one"), script));
     byte[] expected = bytes(20_000);
     Arrays.fill(expected, 1_000, 10_000, (byte) 0);
     Arrays.fill(expected, 19_000, 20_000, (byte) 0);
@@ -247,7 +246,7 @@ class MountPosixTest extends MountScene {
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote + "/limited", 1_000, 10);
     }
-    Files.write(folder("one").resolve("file"), bytes(100));
+    Files.write(dir("one").resolve("file"), bytes(100));
     String script =
         """
         def allocate(f, mode, at, length):
@@ -261,20 +260,20 @@ class MountPosixTest extends MountScene {
         print(os.lseek(f, 0, os.SEEK_HOLE))
         """;
     assertEquals(
-        "ok 5000, ok 5000, ok 5000, ENOSPC 5000, EDQUOT 0, 100", python(folder("one"), script));
+        "ok 5000, ok 5000, ok 5000, ENOSPC 5000, EDQUOT 0, 100", python(dir("one"), script));
     assertArrayEquals(Arrays.copyOf(bytes(100), 5_000), stored("file"));
   }
 
   @Test
   void aStretchIsZeroedAlsoBeyondTheEnd() throws Exception {
-    Files.write(folder("one").resolve("file"), bytes(100));
+    Files.write(dir("one").resolve("file"), bytes(100));
     String script =
         """
         f = os.open('file', os.O_RDWR)
         def zero(mode, at, length): return call('fallocate', f, mode, long(at), long(length))
         print(zero(16, 90, 110), zero(17, 80, 500))
         """;
-    assertEquals("ok ok", python(folder("one"), script));
+    assertEquals("ok ok", python(dir("one"), script));
     assertArrayEquals(Arrays.copyOf(Arrays.copyOf(bytes(100), 80), 200), stored("file"));
   }
 
@@ -289,7 +288,7 @@ class MountPosixTest extends MountScene {
           whiteout = call('renameat2', -100, b'file', -100, b'moved', 4)
         print(*[each.replace('ENOTSUP', 'EOPNOTSUPP') for each in (label, whiteout)])
         """;
-    assertEquals("EOPNOTSUPP EINVAL", python(mount.folder(), script));
+    assertEquals("EOPNOTSUPP EINVAL", python(mount.dir(), script));
     for (String operation : List.of("SetExtendedAttribute", "Rename")) {
       long lines = mount.log().lines().filter(line -> line.contains(operation + ": ")).count();
       assertEquals(1, lines, mount.log());
@@ -301,19 +300,18 @@ class MountPosixTest extends MountScene {
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote, 100 * 4_096, 0);
     }
-    Path folder = mount("one").folder();
-    Files.write(folder.resolve("file"), bytes(30 * 4_096));
-    assertEquals("4096 100 70 70 255", said(folder, "stat", "-f", "-c", "%S %b %f %a %l", "."));
+    Path dir = mount("one").dir();
+    Files.write(dir.resolve("file"), bytes(30 * 4_096));
+    assertEquals("4096 100 70 70 255", said(dir, "stat", "-f", "-c", "%S %b %f %a %l", "."));
   }
 
   @Test
   void timesAreKeptToTheNanosecond() throws Exception {
-    shell(folder("one"), "touch -d @1000000000.123456789 file; touch -a -d @7.000000001 file");
+    shell(dir("one"), "touch -d @1000000000.123456789 file; touch -a -d @7.000000001 file");
     FileStatus status = files().stat(remote + "/file");
     assertEquals(Instant.ofEpochSecond(1_000_000_000, 123_456_789), status.mtime());
     assertEquals(
-        "7.000000001 1000000000.123456789",
-        said(folder("other"), "stat", "-c", "%.9X %.9Y", "file"));
+        "7.000000001 1000000000.123456789", said(dir("other"), "stat", "-c", "%.9X %.9Y", "file"));
   }
 
   @Test
@@ -328,7 +326,7 @@ class MountPosixTest extends MountScene {
         client.send(b'hello')
         print(server.accept()[0].recv(5).decode())
         """;
-    assertEquals("hello", python(folder("one"), script));
+    assertEquals("hello", python(dir("one"), script));
     assertEquals(FileType.SOCKET, files().stat(remote + "/socket").type());
   }
 }

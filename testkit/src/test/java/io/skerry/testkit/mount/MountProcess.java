@@ -21,39 +21,38 @@ public final class MountProcess implements AutoCloseable {
   private static final int LINES_SHOWN = 20;
 
   private final CliRun commands;
-  private final Path folder;
+  private final Path dir;
   private final Path log;
   private final Process process;
 
-  private MountProcess(CliRun commands, Path folder, Path log, Process process) {
+  private MountProcess(CliRun commands, Path dir, Path log, Process process) {
     this.commands = commands;
-    this.folder = folder;
+    this.dir = dir;
     this.log = log;
     this.process = process;
   }
 
   /// Mounts a path for a user.
   ///
-  /// @param folder is made if it is not there
+  /// @param dir is made if it is not there
   /// @param home where configuration and log of the process are
   public static MountProcess start(
-      LocalCluster cluster, String user, String path, Path folder, Path home) throws IOException {
+      LocalCluster cluster, String user, String path, Path dir, Path home) throws IOException {
     Files.createDirectories(home);
-    return start(CliRun.of(cluster, home, List.of(user)), folder, path);
+    return start(CliRun.of(cluster, home, List.of(user)), dir, path);
   }
 
   /// Mounts as these words of the command line say.
   ///
   /// @param words options, then the path
-  public static MountProcess start(CliRun commands, Path folder, String... words)
-      throws IOException {
-    if (!inTable(folder)) {
-      Files.createDirectories(folder);
+  public static MountProcess start(CliRun commands, Path dir, String... words) throws IOException {
+    if (!inTable(dir)) {
+      Files.createDirectories(dir);
     }
     List<String> command = java(commands.home());
     command.addAll(List.of("mount", "--foreground"));
     command.addAll(List.of(words));
-    command.add(folder.toString());
+    command.add(dir.toString());
     Path log = Files.createTempFile(commands.home(), "mount-", ".log");
     Process process =
         new ProcessBuilder(command)
@@ -62,7 +61,7 @@ public final class MountProcess implements AutoCloseable {
             .redirectOutput(log.toFile())
             .redirectErrorStream(true)
             .start();
-    MountProcess mount = new MountProcess(commands, folder, log, process);
+    MountProcess mount = new MountProcess(commands, dir, log, process);
     mount.awaitMounted();
     return mount;
   }
@@ -92,8 +91,8 @@ public final class MountProcess implements AutoCloseable {
     }
   }
 
-  public Path folder() {
-    return folder;
+  public Path dir() {
+    return dir;
   }
 
   long pid() {
@@ -130,7 +129,7 @@ public final class MountProcess implements AutoCloseable {
   }
 
   void askToUnmount(String option) {
-    CliRun.Result result = commands.run(List.of("unmount", option, folder.toString()));
+    CliRun.Result result = commands.run(List.of("unmount", option, dir.toString()));
     if (result.exitCode() != 0) {
       throw new IllegalStateException(result.err());
     }
@@ -147,15 +146,15 @@ public final class MountProcess implements AutoCloseable {
     }
   }
 
-  private static boolean inTable(Path folder) throws IOException {
-    return Files.readString(Path.of("/proc/self/mountinfo")).contains(" " + folder + " ");
+  private static boolean inTable(Path dir) throws IOException {
+    return Files.readString(Path.of("/proc/self/mountinfo")).contains(" " + dir + " ");
   }
 
   @Override
   public void close() {
     try {
-      if (inTable(folder)) {
-        detach(folder);
+      if (inTable(dir)) {
+        detach(dir);
       }
       process.destroy();
       if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
@@ -170,9 +169,9 @@ public final class MountProcess implements AutoCloseable {
   }
 
   /// By a program of the system, so that a test that breaks the mount still gets rid of it.
-  private static void detach(Path folder) throws IOException, InterruptedException {
+  private static void detach(Path dir) throws IOException, InterruptedException {
     Process running =
-        new ProcessBuilder("fusermount3", "-uz", folder.toString())
+        new ProcessBuilder("fusermount3", "-uz", dir.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();

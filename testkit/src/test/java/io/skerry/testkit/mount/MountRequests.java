@@ -15,15 +15,15 @@ import java.util.regex.Pattern;
 
 /// What the kernel has asked a mount, as the mount counts it.
 final class MountRequests {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int LOOKS = 20;
 
   private MountRequests() {}
 
   /// How many requests of a kind have been answered.
-  static long count(Path folder, String kind) throws IOException {
+  static long count(Path dir, String kind) throws IOException {
     UserDefinedFileAttributeView view =
-        Files.getFileAttributeView(folder, UserDefinedFileAttributeView.class);
+        Files.getFileAttributeView(dir, UserDefinedFileAttributeView.class);
     ByteBuffer value = ByteBuffer.allocate(4096);
     view.read("skerry.requests", value);
     String said = new String(value.array(), 0, value.position(), StandardCharsets.UTF_8);
@@ -32,18 +32,18 @@ final class MountRequests {
   }
 
   /// Looks until the kernel has an answer that it gives without asking.
-  static void awaitKept(FileChannel open, Path folder) {
+  static void awaitKept(FileChannel open, Path dir) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
         .until(
             () -> {
               open.size();
-              long before = count(folder, "GETATTR");
+              long before = count(dir, "GETATTR");
               for (int i = 0; i < LOOKS; i++) {
                 open.size();
               }
-              return count(folder, "GETATTR") == before;
+              return count(dir, "GETATTR") == before;
             });
   }
 }

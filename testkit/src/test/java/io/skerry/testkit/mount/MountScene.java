@@ -80,8 +80,8 @@ abstract class MountScene {
   }
 
   /// The test's directory in a mount that other tests use, too.
-  final Path folder(String name) throws IOException {
-    Path demo = shared.orElseThrow().folder(cluster.orElseThrow(), name);
+  final Path dir(String name) throws IOException {
+    Path demo = shared.orElseThrow().dir(cluster.orElseThrow(), name);
     return demo.resolve(remote.substring("/demo/".length()));
   }
 
@@ -124,12 +124,12 @@ abstract class MountScene {
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
-  static String shell(Path folder, String script) throws Exception {
-    return said(folder, "sh", "-c", script);
+  static String shell(Path dir, String script) throws Exception {
+    return said(dir, "sh", "-c", script);
   }
 
-  static String python(Path folder, String script) throws Exception {
-    return said(folder, "python3", "-c", PYTHON + script);
+  static String python(Path dir, String script) throws Exception {
+    return said(dir, "python3", "-c", PYTHON + script);
   }
 
   /// Reads a file through a memory mapping, in another process. A page fault in this JVM could
@@ -141,9 +141,9 @@ abstract class MountScene {
     return HexFormat.of().parseHex(python(Path.of("/"), script));
   }
 
-  static String said(Path folder, String... command) throws Exception {
+  static String said(Path dir, String... command) throws Exception {
     Process process =
-        new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
+        new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true).start();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertTrue(process.waitFor(20, TimeUnit.SECONDS), "hangs: " + List.of(command));
     return said.strip();

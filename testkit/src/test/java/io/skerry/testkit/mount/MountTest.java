@@ -36,7 +36,7 @@ class MountTest extends MountScene {
 
   @Test
   void handlesOfOneFileSeeEachOthersWrites() throws Exception {
-    Path file = folder("one").resolve("file");
+    Path file = dir("one").resolve("file");
     try (FileChannel one = FileChannel.open(file, CREATE, READ, WRITE);
         FileChannel other = FileChannel.open(file, READ, WRITE)) {
       one.write(ByteBuffer.wrap(bytes(10_000)), 0);
@@ -55,25 +55,25 @@ class MountTest extends MountScene {
   /// The mount keeps what nobody has changed for a second.
   @Test
   void whatTheMountHasKeptIsNeverShownOnceAnotherClientHasChangedIt() throws Exception {
-    Path folder = folder("one");
+    Path dir = dir("one");
     files().createSymbolicLink(remote + "/link", "0");
     for (int round = 0; round < 4; round++) {
       String target = Integer.toString(round);
       await()
           .during(Duration.ofMillis(1_500))
           .atMost(Duration.ofSeconds(30))
-          .until(() -> looked(folder).equals(List.of("link -> " + target)));
+          .until(() -> looked(dir).equals(List.of("link -> " + target)));
       files().delete(remote + "/link");
-      assertEquals(List.of(), looked(folder));
+      assertEquals(List.of(), looked(dir));
       files().createSymbolicLink(remote + "/link", Integer.toString(round + 1));
-      assertEquals(List.of("link -> " + (round + 1)), looked(folder));
+      assertEquals(List.of("link -> " + (round + 1)), looked(dir));
     }
   }
 
   /// Names by a listing, targets by a look at each name.
-  private static List<String> looked(Path folder) throws IOException {
+  private static List<String> looked(Path dir) throws IOException {
     List<String> seen = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir)) {
       for (Path entry : entries) {
         seen.add(entry.getFileName() + " -> " + Files.readSymbolicLink(entry));
       }
@@ -83,8 +83,8 @@ class MountTest extends MountScene {
 
   @Test
   void whatOneMountClosesTheOtherOpens() throws Exception {
-    Path one = folder("one");
-    Path other = folder("other");
+    Path one = dir("one");
+    Path other = dir("other");
     for (int i = 1; i <= 10; i++) {
       Files.write(one.resolve("file"), bytes(i * 1_000));
       assertArrayEquals(bytes(i * 1_000), Files.readAllBytes(other.resolve("file")));
@@ -102,8 +102,8 @@ class MountTest extends MountScene {
 
   @Test
   void appendsOfTwoMountsLoseNothing() throws Exception {
-    Path one = folder("one").resolve("log");
-    Path other = folder("other").resolve("log");
+    Path one = dir("one").resolve("log");
+    Path other = dir("other").resolve("log");
     try (FileChannel first = FileChannel.open(one, CREATE, APPEND);
         FileChannel second = FileChannel.open(other, APPEND)) {
       for (int i = 0; i < 20; i++) {
@@ -123,18 +123,18 @@ class MountTest extends MountScene {
 
   @Test
   void aFileWithoutANameLivesUntilItIsClosed() throws Exception {
-    Path folder = folder("one");
-    Path file = Files.createDirectory(folder.resolve("inner")).resolve("file");
+    Path dir = dir("one");
+    Path file = Files.createDirectory(dir.resolve("inner")).resolve("file");
     Files.write(file, bytes(5_000));
     try (FileChannel open = FileChannel.open(file, READ, WRITE)) {
       Files.delete(file);
       assertFalse(Files.exists(file));
-      assertEquals(List.of(), names(folder.resolve("inner")));
+      assertEquals(List.of(), names(dir.resolve("inner")));
       open.write(ByteBuffer.wrap(bytes(300)), 5_000);
       open.force(true);
       assertEquals(5_300, open.size());
       assertArrayEquals(bytes(300), read(open, 5_000, 1_000));
-      Files.delete(folder.resolve("inner"));
+      Files.delete(dir.resolve("inner"));
       assertArrayEquals(bytes(5_000), read(open, 0, 5_000));
     }
     await().atMost(Duration.ofSeconds(20)).until(() -> files().list(remote).toList().isEmpty());
@@ -142,14 +142,14 @@ class MountTest extends MountScene {
 
   @Test
   void aReplacedFileLivesForThoseWhoHaveItOpen() throws Exception {
-    Path folder = folder("one");
-    Files.write(folder.resolve("old"), bytes(400));
-    Files.write(folder.resolve("new"), bytes(7));
-    try (FileChannel open = FileChannel.open(folder.resolve("old"), READ)) {
-      Files.move(folder.resolve("new"), folder.resolve("old"), REPLACE_EXISTING, ATOMIC_MOVE);
-      assertArrayEquals(bytes(7), Files.readAllBytes(folder.resolve("old")));
+    Path dir = dir("one");
+    Files.write(dir.resolve("old"), bytes(400));
+    Files.write(dir.resolve("new"), bytes(7));
+    try (FileChannel open = FileChannel.open(dir.resolve("old"), READ)) {
+      Files.move(dir.resolve("new"), dir.resolve("old"), REPLACE_EXISTING, ATOMIC_MOVE);
+      assertArrayEquals(bytes(7), Files.readAllBytes(dir.resolve("old")));
       assertArrayEquals(bytes(400), read(open, 0, 1_000));
-      assertEquals(List.of("old"), names(folder));
+      assertEquals(List.of("old"), names(dir));
     }
     await().atMost(Duration.ofSeconds(20)).until(() -> files().list(remote).toList().size() == 1);
   }
@@ -165,7 +165,7 @@ class MountTest extends MountScene {
   void runsOfReadsJumpsAndWritesInALargeFileShowItsBytes() throws Exception {
     int page = 4096;
     byte[] expected = bytes(24 << 20);
-    Path file = Files.write(folder("one").resolve("file"), expected);
+    Path file = Files.write(dir("one").resolve("file"), expected);
     Random random = new Random(1);
     ByteBuffer buffer = ByteBuffer.allocateDirect(2 << 20).alignedSlice(page);
     try (FileChannel writer = FileChannel.open(file, WRITE);
@@ -193,7 +193,7 @@ class MountTest extends MountScene {
 
   @Test
   void theKernelReadsFurtherAheadWhereTheMountMayTellItTo() throws Exception {
-    long device = (Long) Files.getAttribute(folder("one"), "unix:dev");
+    long device = (Long) Files.getAttribute(dir("one"), "unix:dev");
     long minor = (device & 0xff) | ((device >> 12) & 0xffff_ff00L);
     Path setting = Path.of("/sys/class/bdi/0:" + minor, "read_ahead_kb");
     assertEquals(Files.isWritable(setting), Files.readString(setting).strip().equals("512"));
@@ -201,7 +201,7 @@ class MountTest extends MountScene {
 
   @Test
   void filesCanBeMapped() throws Exception {
-    Path file = folder("one").resolve("file");
+    Path file = dir("one").resolve("file");
     Files.write(file, bytes(100_000));
     assertArrayEquals(bytes(100_000), mapped(file));
     String write =
@@ -212,27 +212,27 @@ class MountTest extends MountScene {
         memory.flush()
         os.fsync(descriptor)
         """;
-    assertEquals("", python(folder("one"), write));
+    assertEquals("", python(dir("one"), write));
     assertArrayEquals(new byte[10], Arrays.copyOfRange(stored("file"), 50_000, 50_010));
     assertEquals(100_000, stored("file").length);
   }
 
   @Test
   void aLargeDirectoryIsListedWholeWhileItIsEmptied() throws Exception {
-    Path folder = folder("one");
+    Path dir = dir("one");
     int count = 200; // more than the kernel asks for at once
     IntStream.range(0, count)
         .parallel()
         .forEach(
             i -> assertDoesNotThrow(() -> files().makeDirectory(remote + "/entry-" + i, 0755)));
     assertEquals(
-        IntStream.range(0, count).mapToObj(i -> "entry-" + i).sorted().toList(), names(folder));
-    try (Stream<Path> entries = Files.list(folder)) {
+        IntStream.range(0, count).mapToObj(i -> "entry-" + i).sorted().toList(), names(dir));
+    try (Stream<Path> entries = Files.list(dir)) {
       for (Path entry : (Iterable<Path>) entries::iterator) {
         Files.delete(entry);
       }
     }
-    assertEquals(List.of(), names(folder));
+    assertEquals(List.of(), names(dir));
   }
 
   @Test
@@ -243,22 +243,22 @@ class MountTest extends MountScene {
         MountProcess.start(
             commands, directory.resolve("kept"), "-o", "staleness=60,threads=3", remote);
     mounts.add(mount);
-    Path folder = mount.folder();
+    Path dir = mount.dir();
     for (int i = 0; i < 100; i++) {
-      Files.write(folder.resolve("file-" + i), bytes(i % 7));
+      Files.write(dir.resolve("file-" + i), bytes(i % 7));
     }
     for (int round = 0; round < 3; round++) {
-      List<String> names = names(folder);
+      List<String> names = names(dir);
       assertEquals(100, names.size());
       for (int i = 0; i < 100; i++) {
-        assertEquals(i % 7, Files.size(folder.resolve("file-" + i)));
+        assertEquals(i % 7, Files.size(dir.resolve("file-" + i)));
       }
     }
-    assertTrue(MountRequests.count(folder, "READDIRPLUS") > 0);
-    Files.write(folder.resolve("file-3"), bytes(500));
-    assertEquals(500, Files.size(folder.resolve("file-3")));
-    Files.delete(folder.resolve("file-4"));
-    assertFalse(Files.exists(folder.resolve("file-4")));
+    assertTrue(MountRequests.count(dir, "READDIRPLUS") > 0);
+    Files.write(dir.resolve("file-3"), bytes(500));
+    assertEquals(500, Files.size(dir.resolve("file-3")));
+    Files.delete(dir.resolve("file-4"));
+    assertFalse(Files.exists(dir.resolve("file-4")));
     Path readOnly = directory.resolve("read-only");
     mounts.add(MountProcess.start(commands, readOnly, "-o", "ro,noexec", remote));
     assertArrayEquals(bytes(500), Files.readAllBytes(readOnly.resolve("file-3")));
@@ -269,10 +269,10 @@ class MountTest extends MountScene {
 
   @Test
   void oneProcessOnlyMountsOverAFolderAndOnlyDirectories() throws Exception {
-    Path folder = mount("one").folder();
+    Path dir = mount("one").dir();
     IllegalStateException twice = assertThrows(IllegalStateException.class, () -> mount("one"));
     assertTrue(twice.toString().contains("is mounted already"), twice.toString());
-    Files.write(folder.resolve("file"), bytes(3));
+    Files.write(dir.resolve("file"), bytes(3));
     remote = remote + "/file";
     IllegalStateException file = assertThrows(IllegalStateException.class, () -> mount("other"));
     assertTrue(file.toString().contains("Not a directory"), file.toString());

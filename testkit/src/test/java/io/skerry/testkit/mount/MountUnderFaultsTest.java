@@ -57,7 +57,7 @@ class MountUnderFaultsTest {
 
   private static final int PAGE_BYTES = 4096;
   private static final int CHANGES = 5;
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private Optional<LocalCluster> cluster = Optional.empty();
   private Optional<MountProcess> mount = Optional.empty();
@@ -91,8 +91,8 @@ class MountUnderFaultsTest {
   @Test
   @Order(1)
   void p2WhatTheKernelKeepsIsTakenBackWhileAReadOfTheSameFileHangs() throws Exception {
-    Path folder = mount.orElseThrow().folder();
-    Path file = folder.resolve("hanging");
+    Path dir = mount.orElseThrow().dir();
+    Path file = dir.resolve("hanging");
     try (Skerry alice = cluster.orElseThrow().connect("alice")) {
       try (FileWriter writer = alice.files().create("/demo/hanging", CreateOptions.defaults())) {
         writer.write(piece(1), 0, PIECE_BYTES);
@@ -100,10 +100,10 @@ class MountUnderFaultsTest {
       NODES.forEach(cluster.orElseThrow()::pause);
       Process reader = new ProcessBuilder("sha256sum", file.toString()).start();
       try (FileChannel open = FileChannel.open(file, StandardOpenOption.READ)) {
-        await().atMost(PATIENCE).until(() -> waitsFor(reader, file));
+        await().atMost(TIMEOUT).until(() -> waitsFor(reader, file));
         long[] changing = new long[CHANGES];
         for (int i = 0; i < CHANGES; i++) {
-          MountRequests.awaitKept(open, folder);
+          MountRequests.awaitKept(open, dir);
           String mode = i % 2 == 0 ? "rw-r-----" : "rw-------";
           long began = System.nanoTime();
           alice.files().setMode("/demo/hanging", i % 2 == 0 ? 0640 : 0600);
@@ -128,8 +128,8 @@ class MountUnderFaultsTest {
   @Test
   @Order(1)
   void aLargeFileIsCopiedWhileNoStorageNodeAnswers() throws Exception {
-    Path folder = mount.orElseThrow().folder();
-    Path original = folder.resolve("original");
+    Path dir = mount.orElseThrow().dir();
+    Path original = dir.resolve("original");
     try (FileChannel file =
         FileChannel.open(original, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int i = 0; i < LARGE_PIECES; i++) {
@@ -138,13 +138,13 @@ class MountUnderFaultsTest {
     }
     NODES.forEach(cluster.orElseThrow()::pause);
     try {
-      Files.copy(original, folder.resolve("copy"));
+      Files.copy(original, dir.resolve("copy"));
     } finally {
       NODES.forEach(cluster.orElseThrow()::resume);
     }
     cluster.orElseThrow().awaitStorageNodesUp(NODES.size());
     Files.delete(original);
-    try (InputStream copy = Files.newInputStream(folder.resolve("copy"))) {
+    try (InputStream copy = Files.newInputStream(dir.resolve("copy"))) {
       for (int i = 0; i < LARGE_PIECES; i++) {
         assertArrayEquals(piece(i), copy.readNBytes(PIECE_BYTES), "piece " + i);
       }
@@ -158,13 +158,13 @@ class MountUnderFaultsTest {
   void aFileIsFetchedAheadAndReadOnAfterItsStreamHasFailed(@TempDir Path home) throws Exception {
     LocalCluster servers = cluster.orElseThrow();
     byte[] content = MountScene.bytes(24 << 20);
-    Files.write(mount.orElseThrow().folder().resolve("streamed"), content);
+    Files.write(mount.orElseThrow().dir().resolve("streamed"), content);
     CliRun commands = CliRun.of(servers, home, List.of("alice"));
     try (MountProcess hasty =
             MountProcess.start(commands, home.resolve("mount"), "--timeout", "5", "/demo");
         FileChannel file =
             FileChannel.open(
-                hasty.folder().resolve("streamed"), StandardOpenOption.READ, MountScene.direct())) {
+                hasty.dir().resolve("streamed"), StandardOpenOption.READ, MountScene.direct())) {
       readUpTo(file, content, 4 * PAGE_BYTES);
       NODES.forEach(servers::kill);
       try {
@@ -174,7 +174,7 @@ class MountUnderFaultsTest {
         NODES.forEach(servers::restart);
       }
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreException(IOException.class)
           .until(
               () -> {
@@ -196,15 +196,14 @@ class MountUnderFaultsTest {
                 commands, home.resolve("mount"), "--timeout", "5", "-o", "commit=0.2", "/demo");
         Skerry alice = servers.connect("alice")) {
       // Not of this JVM: each process that it starts closes its files, and that commits them.
-      Process log =
-          new ProcessBuilder("sh", "-c", "exec cat >> " + hasty.folder() + "/log").start();
+      Process log = new ProcessBuilder("sh", "-c", "exec cat >> " + hasty.dir() + "/log").start();
       try (OutputStream out = log.getOutputStream()) {
         out.write(piece(0));
         awaitSize(alice, PIECE_BYTES);
         NODES.forEach(servers::kill);
         try {
           out.write(piece(1));
-          await().atMost(PATIENCE).until(() -> hasty.log().contains("is not committed yet"));
+          await().atMost(TIMEOUT).until(() -> hasty.log().contains("is not committed yet"));
         } finally {
           NODES.forEach(servers::restart);
         }
@@ -222,7 +221,7 @@ class MountUnderFaultsTest {
   }
 
   private static void awaitSize(Skerry client, int bytes) {
-    await().atMost(PATIENCE).until(() -> client.files().stat("/demo/log").size() == bytes);
+    await().atMost(TIMEOUT).until(() -> client.files().stat("/demo/log").size() == bytes);
   }
 
   private static void readUpTo(FileChannel file, byte[] content, int end) throws IOException {
@@ -251,8 +250,8 @@ class MountUnderFaultsTest {
   @Test
   @Order(2)
   void aLeaderAndAStorageNodeDieWhileFilesAreWritten() throws Exception {
-    Path folder = mount.orElseThrow().folder();
-    Path big = folder.resolve("big");
+    Path dir = mount.orElseThrow().dir();
+    Path big = dir.resolve("big");
     try (FileChannel file =
         FileChannel.open(big, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int i = 0; i < PIECES; i++) {
@@ -263,7 +262,7 @@ class MountUnderFaultsTest {
           cluster.orElseThrow().kill("s2");
         }
         file.write(ByteBuffer.wrap(piece(i)));
-        Files.write(folder.resolve("small-" + i), piece(i));
+        Files.write(dir.resolve("small-" + i), piece(i));
         if (i % 20 == 19) {
           file.force(true);
         }
@@ -276,7 +275,7 @@ class MountUnderFaultsTest {
         byte[] seen = new byte[PIECE_BYTES];
         reader.read((long) i * PIECE_BYTES, seen, 0, PIECE_BYTES);
         assertArrayEquals(piece(i), seen, "piece " + i);
-        assertArrayEquals(piece(i), Files.readAllBytes(folder.resolve("small-" + i)));
+        assertArrayEquals(piece(i), Files.readAllBytes(dir.resolve("small-" + i)));
       }
     }
   }

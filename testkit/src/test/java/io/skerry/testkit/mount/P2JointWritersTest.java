@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// P2 for programs that use one file together through two mounts (ADR 0139), as far as a test can
 /// set the order of their steps. The races are in `deploy/checks/joint-writers`.
 class P2JointWritersTest extends MountScene {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static void write(FileChannel channel, String text) throws IOException {
     channel.write(ByteBuffer.wrap(text.getBytes(UTF_8)));
@@ -28,10 +28,10 @@ class P2JointWritersTest extends MountScene {
 
   @Test
   void whatOthersHaveAppendedIsSeenThoughOwnAppendsWait() throws Exception {
-    Path one = Files.writeString(folder("one").resolve("log"), "a");
+    Path one = Files.writeString(dir("one").resolve("log"), "a");
     try (FileChannel own = FileChannel.open(one, APPEND)) {
       write(own, "c");
-      Files.writeString(folder("other").resolve("log"), "bb", APPEND);
+      Files.writeString(dir("other").resolve("log"), "bb", APPEND);
       assertEquals(4, Files.size(one));
       // Whoever starts a process in this JVM closes a copy of the descriptor, which commits.
       assertTrue(Set.of("abbc", "acbb").contains(Files.readString(one)));
@@ -40,13 +40,13 @@ class P2JointWritersTest extends MountScene {
 
   @Test
   void whoFollowsALogReadsEachByteWhereItStays() throws Exception {
-    Path one = Files.writeString(folder("one").resolve("log"), "a");
+    Path one = Files.writeString(dir("one").resolve("log"), "a");
     try (FileChannel follower = FileChannel.open(one, READ);
         FileChannel own = FileChannel.open(one, APPEND)) {
       assertEquals("a", new String(read(follower, 0, 10), UTF_8));
       write(own, "b");
       assertEquals("b", new String(read(follower, 1, 10), UTF_8));
-      Files.writeString(folder("other").resolve("log"), "c", APPEND);
+      Files.writeString(dir("other").resolve("log"), "c", APPEND);
       assertEquals(3, follower.size());
       assertEquals("c", new String(read(follower, 2, 10), UTF_8));
     }
@@ -58,7 +58,7 @@ class P2JointWritersTest extends MountScene {
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote, 1_000, 0);
     }
-    Files.write(folder("one").resolve("ballast"), bytes(1_000));
+    Files.write(dir("one").resolve("ballast"), bytes(1_000));
     String script =
         """
         with open('log', 'ab', buffering=0) as log:
@@ -66,14 +66,14 @@ class P2JointWritersTest extends MountScene {
           print(call('read', os.open('log', os.O_RDONLY), ctypes.create_string_buffer(4), 4))
           os.truncate('ballast', 0)
         """;
-    assertEquals("EIO", python(folder("one"), script));
+    assertEquals("EIO", python(dir("one"), script));
     assertEquals("kept", new String(stored("log"), UTF_8));
   }
 
   @Test
   void whoIsAloneWithAFileReadsItsNewEndAtOnce() throws Exception {
-    Path other = Files.writeString(folder("other").resolve("log"), "a");
-    try (FileChannel follower = FileChannel.open(folder("one").resolve("log"), READ)) {
+    Path other = Files.writeString(dir("other").resolve("log"), "a");
+    try (FileChannel follower = FileChannel.open(dir("one").resolve("log"), READ)) {
       assertEquals("a", new String(read(follower, 0, 10), UTF_8));
       Files.writeString(other, "b", APPEND);
       assertEquals(1, follower.read(ByteBuffer.allocate(10), 1));
@@ -83,20 +83,20 @@ class P2JointWritersTest extends MountScene {
   @Test
   void anOpenBesideAWriterOfTheSameMountDropsNoPages() {
     // Other tests read through this mount, too.
-    await().atMost(PATIENCE).untilAsserted(this::readBesideAWriter);
+    await().atMost(TIMEOUT).untilAsserted(this::readBesideAWriter);
   }
 
   private void readBesideAWriter() throws IOException {
-    Path folder = folder("one");
+    Path dir = dir("one");
     byte[] content = bytes(8_192);
-    Path file = Files.write(folder.resolve("table"), content);
+    Path file = Files.write(dir.resolve("table"), content);
     try (FileChannel writer = FileChannel.open(file, READ, WRITE)) {
       assertArrayEquals(content, read(writer, 0, content.length));
       write(writer, "x");
       content[0] = 'x';
-      long reads = MountRequests.count(folder, "READ");
+      long reads = MountRequests.count(dir, "READ");
       assertArrayEquals(content, Files.readAllBytes(file));
-      assertEquals(reads, MountRequests.count(folder, "READ"));
+      assertEquals(reads, MountRequests.count(dir, "READ"));
     }
   }
 
@@ -117,8 +117,8 @@ class P2JointWritersTest extends MountScene {
           return b'x'
         with ThreadPoolExecutor(8) as pool: print(set(pool.map(use, range(180, 300))))
         """
-            .formatted(folder("other"));
-    assertEquals("{b'x'}", python(folder("one"), script));
+            .formatted(dir("other"));
+    assertEquals("{b'x'}", python(dir("one"), script));
   }
 
   /// `O_PATH` makes two calls of the lookup and the use.
@@ -137,10 +137,10 @@ class P2JointWritersTest extends MountScene {
         replace('first')
         print(used_after('second'), used_after('third'))
         """
-            .formatted(folder("other"));
+            .formatted(dir("other"));
     // It is held for a moment only, which a busy machine may miss.
     await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertEquals("ESTALE second", python(folder("one"), script)));
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertEquals("ESTALE second", python(dir("one"), script)));
   }
 }

@@ -30,7 +30,7 @@ class P2KernelListingsTest extends MountScene {
   private static final int FILES = 300;
 
   private final List<String> names = new ArrayList<>();
-  private Path folder = Path.of("");
+  private Path dir = Path.of("");
 
   @BeforeEach
   void makeFiles() throws IOException {
@@ -39,7 +39,7 @@ class P2KernelListingsTest extends MountScene {
       names.add((1_000 + i) + "x".repeat(i % 252)); // answers end at every kind of place
       files().create(at(names.getLast()), CreateOptions.defaults()).close();
     }
-    folder = mount("one").folder();
+    dir = mount("one").dir();
   }
 
   private String at(Object name) {
@@ -67,21 +67,20 @@ class P2KernelListingsTest extends MountScene {
     List<String> expected = new ArrayList<>(names.stream().map(name -> name + " 0").toList());
     String written = names.get(FILES / 2);
     expected.set(FILES / 2, written + " 3");
-    try (FileChannel open = FileChannel.open(folder.resolve("d", written), WRITE)) {
+    try (FileChannel open = FileChannel.open(dir.resolve("d", written), WRITE)) {
       open.write(ByteBuffer.allocate(3));
-      long before = MountRequests.count(folder, "FORGET");
+      long before = MountRequests.count(dir, "FORGET");
       patiently()
           .until(
               () -> {
                 List<String> seen = new ArrayList<>();
-                try (DirectoryStream<Path> entries =
-                    Files.newDirectoryStream(folder.resolve("d"))) {
+                try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
                   for (Path entry : entries) {
                     seen.add(entry.getFileName() + " " + Files.size(entry));
                   }
                 }
                 assertEquals(expected, seen);
-                return MountRequests.count(folder, "FORGET") > before; // the kernel's receipts
+                return MountRequests.count(dir, "FORGET") > before; // the kernel's receipts
               });
     }
   }
@@ -102,19 +101,19 @@ class P2KernelListingsTest extends MountScene {
   /// recalled.
   @Test
   void entriesThatTheMountHasLostAreFetchedAgainTogether() throws Exception {
-    try (FileChannel open = FileChannel.open(folder.resolve("d"), READ)) {
+    try (FileChannel open = FileChannel.open(dir.resolve("d"), READ)) {
       patiently()
           .until(
               () -> {
-                try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder.resolve("d"))) {
+                try (DirectoryStream<Path> stream = Files.newDirectoryStream(dir.resolve("d"))) {
                   Iterator<Path> entries = stream.iterator();
                   assertTrue(entries.hasNext());
                   files().setMode(remote + "/d", 0700);
                   files().setMode(remote + "/d", 0755);
-                  MountRequests.awaitKept(open, folder);
-                  long before = MountRequests.count(folder, "FORGET");
+                  MountRequests.awaitKept(open, dir);
+                  long before = MountRequests.count(dir, "FORGET");
                   entries.forEachRemaining(entry -> assertTrue(Files.isRegularFile(entry)));
-                  return MountRequests.count(folder, "FORGET") > before;
+                  return MountRequests.count(dir, "FORGET") > before;
                 }
               });
     }
@@ -136,11 +135,11 @@ class P2KernelListingsTest extends MountScene {
 
   /// An entry for which the kernel has just answered by itself.
   private Optional<Path> lent() throws IOException {
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.resolve("d"))) {
-      long before = MountRequests.count(folder, "LOOKUP");
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
+      long before = MountRequests.count(dir, "LOOKUP");
       for (Path entry : entries) {
         assertTrue(Files.isRegularFile(entry));
-        long now = MountRequests.count(folder, "LOOKUP");
+        long now = MountRequests.count(dir, "LOOKUP");
         if (now == before) {
           return Optional.of(entry);
         }

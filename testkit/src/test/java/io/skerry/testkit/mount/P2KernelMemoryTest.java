@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Test;
 /// P2 through two mounts whose kernels answer by themselves as long as nobody has changed anything
 /// (ADR 0039): what one changes the other sees at once.
 class P2KernelMemoryTest extends MountScene {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private static void awaitCalm(Callable<Boolean> condition) {
-    await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(condition);
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(condition);
   }
 
   @Test
   void sizesModesAndTimesOfOpenFilesAreNeverOld() throws Exception {
-    Path one = mount("one").folder();
-    Path other = mount("other").folder();
+    Path one = mount("one").dir();
+    Path other = mount("other").dir();
     Files.write(one.resolve("file"), bytes(1_000));
     try (FileChannel open = FileChannel.open(other.resolve("file"), READ)) {
       for (int round = 1; round <= 3; round++) {
@@ -56,13 +56,13 @@ class P2KernelMemoryTest extends MountScene {
 
   @Test
   void whatALibraryClientChangesIsSeenAtOnceAndItDoesNotWaitForALease() throws Exception {
-    Path folder = mount("one").folder();
-    Files.write(folder.resolve("file"), bytes(100));
-    try (FileChannel open = FileChannel.open(folder.resolve("file"), READ)) {
-      MountRequests.awaitKept(open, folder);
+    Path dir = mount("one").dir();
+    Files.write(dir.resolve("file"), bytes(100));
+    try (FileChannel open = FileChannel.open(dir.resolve("file"), READ)) {
+      MountRequests.awaitKept(open, dir);
       long[] changing = new long[5];
       for (int round = 1; round <= changing.length; round++) {
-        MountRequests.awaitKept(open, folder);
+        MountRequests.awaitKept(open, dir);
         long began = System.nanoTime();
         files().truncate(remote + "/file", 100 + round);
         changing[round - 1] = System.nanoTime() - began;
@@ -76,14 +76,14 @@ class P2KernelMemoryTest extends MountScene {
 
   @Test
   void aWriteIsOneRequestAndStillTakesSetIdBitsAway() throws Exception {
-    Path folder = mount("one").folder();
-    Files.write(folder.resolve("file"), bytes(1));
-    try (FileChannel open = FileChannel.open(folder.resolve("file"), StandardOpenOption.WRITE)) {
-      long before = MountRequests.count(folder, "GETXATTR");
+    Path dir = mount("one").dir();
+    Files.write(dir.resolve("file"), bytes(1));
+    try (FileChannel open = FileChannel.open(dir.resolve("file"), StandardOpenOption.WRITE)) {
+      long before = MountRequests.count(dir, "GETXATTR");
       for (int i = 0; i < 100; i++) {
         open.write(ByteBuffer.allocate(4_096));
       }
-      assertTrue(MountRequests.count(folder, "GETXATTR") - before < 10);
+      assertTrue(MountRequests.count(dir, "GETXATTR") - before < 10);
 
       files().setMode(remote + "/file", 04755);
       open.write(ByteBuffer.allocate(1));
@@ -93,8 +93,8 @@ class P2KernelMemoryTest extends MountScene {
 
   @Test
   void namesAndContentsAreNeverOld() throws Exception {
-    Path one = mount("one").folder();
-    Path other = mount("other").folder();
+    Path one = mount("one").dir();
+    Path other = mount("other").dir();
     Files.createDirectories(one.resolve("a/b"));
     for (int round = 1; round <= 3; round++) {
       byte[] content = bytes(5_000 + round);

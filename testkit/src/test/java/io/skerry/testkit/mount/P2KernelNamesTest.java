@@ -21,7 +21,7 @@ class P2KernelNamesTest extends MountScene {
   private static final int ROUNDS = 4;
   private static final int LOOKS = 100;
 
-  private Path folder = Path.of("");
+  private Path dir = Path.of("");
 
   interface Change {
     void make() throws IOException;
@@ -29,7 +29,7 @@ class P2KernelNamesTest extends MountScene {
 
   @Test
   void aPathEndsWithAnyChangeOnItsWay() throws Exception {
-    folder = mount("one").folder();
+    dir = mount("one").dir();
     for (int round = 0; round < ROUNDS; round++) {
       String moved = make("moved" + round);
       assertEnds(moved, () -> files().rename(at(moved + "/b"), at(moved + "/c"), false));
@@ -42,24 +42,24 @@ class P2KernelNamesTest extends MountScene {
       assertEnds(closed, () -> files().setMode(at(closed), 0600));
 
       String own = make("own" + round);
-      assertEnds(own, () -> Files.setPosixFilePermissions(folder.resolve(own), Set.of()));
+      assertEnds(own, () -> Files.setPosixFilePermissions(dir.resolve(own), Set.of()));
     }
   }
 
   /// Of directories that are at rest the client holds other marks, and yet others from a listing.
   @Test
   void howeverTheMountHasLearntOfIt() throws Exception {
-    folder = mount("one").folder();
+    dir = mount("one").dir();
     for (int round = 0; round < 2 * ROUNDS; round++) {
       make("a" + round);
     }
-    try (FileChannel last = FileChannel.open(folder.resolve(make("last") + "/b/file"), READ)) {
-      MountRequests.awaitKept(last, folder);
+    try (FileChannel last = FileChannel.open(dir.resolve(make("last") + "/b/file"), READ)) {
+      MountRequests.awaitKept(last, dir);
     }
     for (int round = 0; round < 2 * ROUNDS; round++) {
       String top = "a" + round;
       if (round % 2 == 0) {
-        assertEquals("b", shell(folder, "ls " + top));
+        assertEquals("b", shell(dir, "ls " + top));
       }
       assertEnds(top, () -> files().rename(at(top + "/b"), at(top + "/c"), false));
     }
@@ -77,15 +77,15 @@ class P2KernelNamesTest extends MountScene {
   }
 
   private void assertEnds(String top, Change change) throws Exception {
-    assertEnds(folder, folder.resolve(top + "/b/file"), change);
+    assertEnds(dir, dir.resolve(top + "/b/file"), change);
   }
 
   /// @param file three names below the folder of a mount
-  static void assertEnds(Path folder, Path file, Change change) throws Exception {
+  static void assertEnds(Path dir, Path file, Change change) throws Exception {
     await()
         .atMost(Duration.ofSeconds(40))
         .pollInterval(Duration.ofMillis(1))
-        .until(() -> lookups(folder, file) < 2 * LOOKS);
+        .until(() -> lookups(dir, file) < 2 * LOOKS);
     FutureTask<Boolean> foundAfterwards =
         new FutureTask<>(
             () -> {
@@ -99,11 +99,11 @@ class P2KernelNamesTest extends MountScene {
     assertFalse(foundAfterwards.get(), file.toString());
   }
 
-  private static long lookups(Path folder, Path file) throws IOException {
-    long before = MountRequests.count(folder, "LOOKUP");
+  private static long lookups(Path dir, Path file) throws IOException {
+    long before = MountRequests.count(dir, "LOOKUP");
     for (int i = 0; i < LOOKS; i++) {
       assertTrue(Files.isRegularFile(file));
     }
-    return MountRequests.count(folder, "LOOKUP") - before;
+    return MountRequests.count(dir, "LOOKUP") - before;
   }
 }

@@ -24,16 +24,16 @@ class P2NamesOfALostLeaderTest {
     try (Skerry alice = cluster.connect("alice");
         MountProcess mount =
             MountProcess.start(cluster, "alice", "/demo", home.resolve("mount"), home)) {
-      Path folder = mount.folder();
+      Path dir = mount.dir();
       String leader = cluster.awaitLeader(1);
       P2KernelNamesTest.assertEnds(
-          folder,
-          Files.createFile(Files.createDirectories(folder.resolve("a/b")).resolve("file")),
+          dir,
+          Files.createFile(Files.createDirectories(dir.resolve("a/b")).resolve("file")),
           () -> {
             cluster.kill(leader);
             alice.files().rename("/demo/a/b", "/demo/a/c", false);
           });
-      assertTrue(Files.isRegularFile(folder.resolve("a/c/file")));
+      assertTrue(Files.isRegularFile(dir.resolve("a/c/file")));
     }
   }
 }

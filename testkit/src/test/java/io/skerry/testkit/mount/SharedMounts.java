@@ -41,7 +41,7 @@ final class SharedMounts implements ParameterResolver {
     private final List<Path> directories = new ArrayList<>();
 
     /// Where `/demo` is mounted under this name.
-    synchronized Path folder(LocalCluster cluster, String name) throws IOException {
+    synchronized Path dir(LocalCluster cluster, String name) throws IOException {
       MountProcess known = mounts.get(name);
       if (known == null) {
         Path directory = Files.createTempDirectory("skerry-mount-");
@@ -51,7 +51,7 @@ final class SharedMounts implements ParameterResolver {
                 cluster, "alice", "/demo", directory.resolve(name), directory.resolve("home"));
         mounts.put(name, known);
       }
-      return known.folder();
+      return known.dir();
     }
 
     @Override

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(PrivateCluster.class)
 class AlertsTest {
   private static final List<String> STATES = List.of("ok", "degraded", "failed");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// Who had the cluster before may have left copies to be made.
   @Test
   void theFigureOfHealthIsWhatHealthSays(LocalCluster cluster) {
     try (Skerry admin = cluster.connect("admin")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 int status = STATES.indexOf(admin.cluster().health().status());

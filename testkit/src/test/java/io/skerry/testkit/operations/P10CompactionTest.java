@@ -37,12 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// and write them, and nobody can tell (P3); the space comes back.
 @Tag("e2e")
 class P10CompactionTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int HOLD_MILLIS = 15_000;
   private static final int PAGE = 4_096;
   private static final int PAGES = 2_000;
   private static final int WRITERS = 4;
-  private static final int PIECES_MAX = PAGES * PAGE / (256 << 10) + 4;
+  private static final int MAX_PIECES = PAGES * PAGE / (256 << 10) + 4;
   private static final String FILE = "/demo/database";
   private static final String CHUNKS = "skerry_storage_chunks ";
 
@@ -88,15 +88,15 @@ class P10CompactionTest {
       assertTrue(reader.get() > 0);
       FileStatus before = alice.files().stat(FILE);
       try (FileReader held = other.files().open(FILE)) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertInPieces(alice.files()));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertInPieces(alice.files()));
         assertEquals(before, alice.files().stat(FILE));
         assertArrayEquals(content(), Contents.read(alice.files(), FILE));
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(
                 () -> {
                   double chunks = StatusPages.metric(cluster, "s1", CHUNKS);
-                  return chunks > 0 && chunks <= PIECES_MAX; // 0: it has not answered
+                  return chunks > 0 && chunks <= MAX_PIECES; // 0: it has not answered
                 });
 
         // What it has loaded lies in chunks that are gone, its version goes now: it reads on.
@@ -188,7 +188,7 @@ class P10CompactionTest {
   /// Large enough that it is not worth writing them again.
   private static void assertInPieces(FileSystem files) throws IOException {
     int extents = extents(files);
-    assertTrue(extents <= PIECES_MAX, extents + " extents");
+    assertTrue(extents <= MAX_PIECES, extents + " extents");
   }
 
   private static int extents(FileSystem files) throws IOException {

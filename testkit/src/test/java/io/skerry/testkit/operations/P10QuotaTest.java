@@ -32,7 +32,7 @@ import org.junit.jupiter.api.function.Executable;
 /// P10: quotas hold to the byte, with many writers and when the leader dies.
 @ExtendWith(PrivateCluster.class)
 class P10QuotaTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int WRITERS = 4;
   private static final int FILE_BYTES = 10_007;
   private static final long QUOTA = 25L * FILE_BYTES + 5_000;
@@ -70,7 +70,7 @@ class P10QuotaTest {
 
       alice.files().delete("/full/first");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> alice.files().space("full").contentBytes() == QUOTA - FILE_BYTES);
       Contents.write(alice.files(), "/full/again", Contents.of(2, FILE_BYTES));
       admin
@@ -87,7 +87,7 @@ class P10QuotaTest {
   @Test
   void aLargeDirectoryGetsItsFirstQuota(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().pauseJob("recount", PATIENCE.multipliedBy(5));
+      admin.cluster().pauseJob("recount", TIMEOUT.multipliedBy(5));
       FileSystem files = admin.files();
       files.makeDirectory("/demo/grown", 0755);
       files.makeDirectory("/demo/grown/0", 0755);
@@ -100,16 +100,16 @@ class P10QuotaTest {
       }
 
       files.quotas().set("/demo/grown", 0, 100);
-      await().atMost(PATIENCE).until(() -> healthTellsOfACount(admin));
+      await().atMost(TIMEOUT).until(() -> healthTellsOfACount(admin));
       admin.cluster().pauseJob("recount", Duration.ZERO);
 
       DirectoryQuotaStatus counted =
           await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .until(() -> files.quotas().find("/demo/grown").orElseThrow(), it -> !it.counting());
       assertEquals(1 + 9 * 512, counted.inodes());
       assertRefused(() -> files.makeDirectory("/demo/grown/8/8/more", 0755));
-      await().atMost(PATIENCE).until(() -> !healthTellsOfACount(admin));
+      await().atMost(TIMEOUT).until(() -> !healthTellsOfACount(admin));
     }
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class P10TrashTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int LENGTH = 100_000;
 
   @TempDir Path home;
@@ -93,7 +93,7 @@ class P10TrashTest {
       assertTrue(done("trash empty /attic").contains("1 removed for good"));
       done("rm -r --skip-trash /attic/photos");
       assertEquals("", done("trash list /attic"));
-      await().atMost(PATIENCE).until(() -> files.space("attic").contentBytes() == 0);
+      await().atMost(TIMEOUT).until(() -> files.space("attic").contentBytes() == 0);
     }
   }
 
@@ -118,7 +118,7 @@ class P10TrashTest {
               SkerryException.class,
               () -> Contents.write(files, "/brim/b", Contents.of(2, 2 * LENGTH)));
       assertEquals(ErrorCode.QUOTA_EXCEEDED, refused.errorCode(), refused::getMessage);
-      await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
+      await().atMost(TIMEOUT).until(() -> files.space("brim").contentBytes() == 0);
       // Use a new file: reopening /brim/b would keep its open-file lease for a full minute.
       Contents.write(files, "/brim/c", Contents.of(2, 2 * LENGTH));
 
@@ -127,8 +127,8 @@ class P10TrashTest {
       admin
           .cluster()
           .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofSeconds(1)).build());
-      await().atMost(PATIENCE).until(() -> !files.trash().list("/brim").iterator().hasNext());
-      await().atMost(PATIENCE).until(() -> files.space("brim").contentBytes() == 0);
+      await().atMost(TIMEOUT).until(() -> !files.trash().list("/brim").iterator().hasNext());
+      await().atMost(TIMEOUT).until(() -> files.space("brim").contentBytes() == 0);
     }
   }
 
@@ -151,7 +151,7 @@ class P10TrashTest {
             .cluster()
             .updateNamespace(
                 "paused", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(102).build());
-        await().atMost(PATIENCE).until(() -> trashed("/paused") < 100);
+        await().atMost(TIMEOUT).until(() -> trashed("/paused") < 100);
         await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
         String explained = done("explain namespace paused");
         assertTrue(explained.contains("trash: 1d"), explained);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// An administrator stops what the cluster does by itself, and lets it go on.
 @ExtendWith(PrivateCluster.class)
 class PausedJobsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int FILES = 8;
   private static final int BYTES = 100_000; // too large to be kept with the metadata
 
@@ -51,17 +51,17 @@ class PausedJobsTest {
 
       cluster.kill(NODE);
       write(alice, "without");
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() > 0);
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       cluster.restart(NODE);
       alice.files().deleteTreeForGood("/demo/before");
       // Both travel with the same answers: it does what it is told, and is told of no copies.
-      await().atMost(PATIENCE).until(() -> metric(cluster, "deleted") > 0);
+      await().atMost(TIMEOUT).until(() -> metric(cluster, "deleted") > 0);
       assertEquals(0, metric(cluster, "fetched"));
       HealthReport health = admin.cluster().health();
-      assertTrue(health.debts() > 0, health.toString());
+      assertTrue(health.missingReplicas() > 0, health.toString());
 
       assertEquals(0, cli.run(List.of("job", "resume", "repair")).exitCode());
-      await().atMost(PATIENCE).until(() -> admin.cluster().health().debts() == 0);
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() == 0);
       assertTrue(metric(cluster, "fetched") > 0);
 
       CliRun.Result unknown = cli.run(List.of("job", "pause", "lunch", "1h"));

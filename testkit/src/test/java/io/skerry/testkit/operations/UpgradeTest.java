@@ -12,7 +12,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.types.FormatLevel;
@@ -20,7 +20,7 @@ import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 class UpgradeTest {
   private static final Map<String, String> NEWER = Map.of(FormatLevel.SYNTHETIC_VARIABLE, "true");
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @TempDir Path directory;
 
@@ -74,14 +74,14 @@ class UpgradeTest {
     Path identity = cluster.server("m1").directory().resolve("conf/tls");
     var vote =
         ClusterServiceGrpc.getHealthMethod().toBuilder()
-            .setFullMethodName(RoleGate.RAFT_SERVICE + "/RequestVote")
+            .setFullMethodName(AuthorizationInterceptor.RAFT_SERVICE + "/RequestVote")
             .build();
-    try (Channels channels = new Channels(ClientConfig.ofIdentity(identity, servers).tls())) {
+    try (ChannelPool channels = new ChannelPool(ClientConfig.ofIdentity(identity, servers).tls())) {
       var call =
           channels
               .metadata(servers.getFirst())
               .channel()
-              .newCall(vote, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE));
+              .newCall(vote, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT));
       Exception refusal =
           assertThrows(
               StatusRuntimeException.class,
@@ -101,7 +101,7 @@ class UpgradeTest {
         new UpgradeStatus(
             FormatLevel.NEWEST,
             Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", ofStorage));
-    await().atMost(PATIENCE).ignoreExceptions().until(admin.cluster()::upgrade, expected::equals);
+    await().atMost(TIMEOUT).ignoreExceptions().until(admin.cluster()::upgrade, expected::equals);
   }
 
   private static void assertRefused(CliRun.Result result, String words) {

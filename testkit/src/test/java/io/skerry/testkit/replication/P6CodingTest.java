@@ -10,7 +10,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeEntry;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// afterwards, and nobody who reads them can tell; with compression, changed keys, clones and a
 /// node that is lost on one namespace.
 class P6CodingTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);
   private static final int HOLD_MILLIS = 4_000;
 
@@ -65,7 +65,7 @@ class P6CodingTest {
           .updateNamespace(
               "demo",
               NamespaceUpdate.builder()
-                  .erasureCoding(new Coding(4, 2))
+                  .erasureCoding(new ErasureScheme(4, 2))
                   .erasureCodingAfter(Duration.ofSeconds(1))
                   .build());
       write(alice, "/demo/large", Contents.of(1, LARGE));
@@ -76,7 +76,7 @@ class P6CodingTest {
       try (FileReader reader = alice.files().open("/demo/large")) {
         cluster.addWorker("w1");
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .pollInterval(POLL)
             .until(
                 () -> StatusPages.metric(cluster, "w1", "skerry_worker_chunks_encoded_total") >= 3);
@@ -149,7 +149,7 @@ class P6CodingTest {
     cluster.server("s5").configure("scrub.interval", "3s");
     cluster.restart("s5");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .until(() -> StatusPages.metric(cluster, "s5", "skerry_storage_chunks_fetched") > 0);
@@ -185,7 +185,7 @@ class P6CodingTest {
 
   private static void awaitChunks(LocalCluster cluster, int expected) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .untilAsserted(() -> assertEquals(expected, chunks(cluster)));
   }
@@ -200,7 +200,7 @@ class P6CodingTest {
 
   private static void awaitDown(Skerry admin, String node) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(
             () ->
@@ -210,7 +210,7 @@ class P6CodingTest {
 
   private static void awaitHealthy(Skerry admin) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));

@@ -13,7 +13,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 class P6RecodingTest {
   /// A chunk whose cutting has failed is tried again after two minutes.
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private static final Duration AGE = Duration.ofSeconds(1);
 
@@ -59,11 +59,12 @@ class P6RecodingTest {
         Skerry admin = Skerry.connect(cluster.config("admin", "a").withMemoryBytes(128L << 20))) {
       ClusterAdmin calls = admin.cluster();
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
-      calls.createNamespace(NamespaceSpec.of("old").withCopies(2, 2).withSizes(1 << 16, 64 << 20));
+      calls.createNamespace(
+          NamespaceSpec.of("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
       calls.updateNamespace(
           "old",
           NamespaceUpdate.builder()
-              .erasureCoding(new Coding(3, 1))
+              .erasureCoding(new ErasureScheme(3, 1))
               .erasureCodingAfter(AGE)
               .build());
       Contents.write(admin.files(), "/old/large", LARGE);
@@ -71,7 +72,7 @@ class P6RecodingTest {
       admin.files().cloneFile("/old/text", "/old/clone", 0600);
       FileStatus before = admin.files().stat("/old/large");
       cluster.addWorker("w1");
-      await().atMost(PATIENCE).until(() -> old(calls).codedBytes() == LARGE.length + TEXT.length);
+      await().atMost(TIMEOUT).until(() -> old(calls).codedBytes() == LARGE.length + TEXT.length);
       awaitChunks(cluster, 2 * 4);
       assertThrows(SkerryException.class, () -> calls.drainNode("s4"));
 
@@ -85,13 +86,13 @@ class P6RecodingTest {
       }
       calls.updateNamespace("old", NamespaceUpdate.builder().disableErasureCoding().build());
       cluster.kill("s1");
-      assertEquals(LARGE.length + 2L * TEXT.length, calls.startRecoding("old"));
-      await().atMost(PATIENCE).until(() -> old(calls).recodingBytes() == 0);
+      assertEquals(LARGE.length + 2L * TEXT.length, calls.startTranscode("old"));
+      await().atMost(TIMEOUT).until(() -> old(calls).transcodeBytes() == 0);
       assertEquals(0, old(calls).codedBytes());
       cluster.restart("s1");
 
       awaitChunks(cluster, 5 * 2);
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> calls.drainNode("s4"));
+      await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> calls.drainNode("s4"));
       assertEquals(before, admin.files().stat("/old/large"));
       assertArrayEquals(LARGE, Contents.read(admin.files(), "/old/large"));
       assertArrayEquals(TEXT, Contents.read(admin.files(), "/old/text"));
@@ -105,23 +106,24 @@ class P6RecodingTest {
       throws IOException {
     calls.updateNamespace(
         "old",
-        NamespaceUpdate.builder().erasureCoding(new Coding(2, 1)).erasureCodingAfter(AGE).build());
+        NamespaceUpdate.builder()
+            .erasureCoding(new ErasureScheme(2, 1))
+            .erasureCodingAfter(AGE)
+            .build());
     String refusal = cli.run(List.of("--as", "alice", "namespace", "recode", "old")).err();
     assertTrue(refusal.contains("administrator"), refusal);
     cluster.pause("w1");
     String begun = cli.succeed("namespace", "recode", "old");
     assertTrue(begun.contains("up to 37M to rs-2-1"), begun);
     cli.succeed("namespace", "recode", "old", "--stop");
-    assertEquals(0, old(calls).recodingBytes());
-    calls.startRecoding("old");
+    assertEquals(0, old(calls).transcodeBytes());
+    calls.startTranscode("old");
     cluster.kill("m1");
     cluster.restart("m1");
     cluster.resume("w1");
 
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> old(calls).recodingBytes() == 0);
-    await()
-        .atMost(PATIENCE)
-        .until(() -> old(calls).codedBytes() == LARGE.length + 2L * TEXT.length);
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> old(calls).transcodeBytes() == 0);
+    await().atMost(TIMEOUT).until(() -> old(calls).codedBytes() == LARGE.length + 2L * TEXT.length);
     // Three of the large file, and the clone has its own.
     awaitChunks(cluster, 5 * 3);
   }
@@ -135,7 +137,7 @@ class P6RecodingTest {
 
   private static void awaitChunks(LocalCluster cluster, int expected) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptions()
         .untilAsserted(

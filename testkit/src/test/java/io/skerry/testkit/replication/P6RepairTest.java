@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// node that joins when everything is written gets its part of the old data.
 @Order(1)
 class P6RepairTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(300);
   private static final int FILES = 24;
   private static final int OUT_MILLIS = 8_000;
@@ -87,14 +87,14 @@ class P6RepairTest {
         Skerry admin = cluster.connect("admin")) {
       cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
       Thread writer = Thread.ofPlatform().start(() -> write(alice));
-      await().atMost(PATIENCE).pollInterval(POLL).until(() -> written.size() >= FILES);
+      await().atMost(TIMEOUT).pollInterval(POLL).until(() -> written.size() >= FILES);
 
       aNodeInMaintenanceIsWaitedFor(cluster, admin);
       aLostNodeIsReplaced(cluster, admin);
       aDrainedNodeIsReplaced(cluster, alice, admin);
 
       enough.set(true);
-      writer.join(PATIENCE);
+      writer.join(TIMEOUT);
       assertEquals(Optional.empty(), failure.get(), "writers notice nothing");
       oldDataMovesToANewNode(cluster, alice, admin);
       for (Map.Entry<String, Integer> file : written.entrySet()) {
@@ -113,7 +113,7 @@ class P6RepairTest {
     List<String> memberships = membershipsOf(admin, "s1");
     cluster.kill("s1");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .until(() -> node(admin, "s1").orElseThrow().lastSeenAgo().compareTo(LONG_OUT) > 0);
@@ -124,7 +124,7 @@ class P6RepairTest {
   }
 
   private void aLostNodeIsReplaced(LocalCluster cluster, Skerry admin) throws Exception {
-    await().atMost(PATIENCE).pollInterval(POLL).ignoreExceptions().until(() -> filling(admin));
+    await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> filling(admin));
     String leader = cluster.awaitLeader(0);
     cluster.kill(leader);
     cluster.restart(leader);
@@ -137,7 +137,7 @@ class P6RepairTest {
   private void aDrainedNodeIsReplaced(LocalCluster cluster, Skerry alice, Skerry admin)
       throws Exception {
     assertRefused(List.of("node", "drain", "s2"), "3 copies need 3 other storage nodes");
-    admin.cluster().createNamespace(NamespaceSpec.of("all").withOwner("alice").withCopies(3, 3));
+    admin.cluster().createNamespace(NamespaceSpec.of("all").withOwner("alice").withReplicas(3, 3));
     FileWriter needsAll = upload(alice, "/all/slow");
     FileWriter needsTwo = upload(alice, "/demo/slow");
     cluster.addStorageNode();
@@ -155,7 +155,7 @@ class P6RepairTest {
     assertDone(List.of("explain", "s2"), "draining");
     anUploadThatNeedsTheNodeIsWaitedFor(admin, needsAll);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(() -> cli.run(List.of("node", "remove", "s2")).exitCode() == 0);
     cluster.kill("s2");
@@ -176,7 +176,7 @@ class P6RepairTest {
 
   private void anUploadThatNeedsTheNodeIsWaitedFor(Skerry admin, FileWriter upload)
       throws SkerryException {
-    await().atMost(PATIENCE).pollInterval(POLL).during(LONG_OUT).until(() -> !filling(admin));
+    await().atMost(TIMEOUT).pollInterval(POLL).during(LONG_OUT).until(() -> !filling(admin));
     String explained = cli.run(List.of("explain", "s2")).out();
     upload.close();
     assertTrue(explained.contains("until open files of user/alice are committed"), explained);
@@ -191,12 +191,12 @@ class P6RepairTest {
     }
     String added = cluster.addStorageNode().name();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(() -> cli.run(List.of("health")).out().contains("data moves to emptier storage"));
     assertDone(List.of("explain", added), "emptier than others");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .untilAsserted(() -> assertEquals("", uneven(admin), "nodes are about equally full"));
     awaitHealthy(admin);
@@ -210,9 +210,9 @@ class P6RepairTest {
     cluster.kill(slow);
     cluster.server(slow).configure("repair.maxRate", "1");
     cluster.restart(slow);
-    await().atMost(PATIENCE).pollInterval(POLL).until(() -> fetched(cluster, slow) > 0);
+    await().atMost(TIMEOUT).pollInterval(POLL).until(() -> fetched(cluster, slow) > 0);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(() -> cli.run(List.of("health")).out().contains(" copies to go in all"));
     double fetched = fetched(cluster, slow);
@@ -267,7 +267,7 @@ class P6RepairTest {
 
   private static void awaitHealthy(Skerry admin) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));

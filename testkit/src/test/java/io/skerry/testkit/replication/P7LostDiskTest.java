@@ -11,7 +11,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
-import io.skerry.testkit.fault.PluggedDisk;
+import io.skerry.testkit.fault.PowerCutDisk;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
@@ -32,14 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 class P7LostDiskTest {
   private static final int DISK_MEBIBYTES = 512;
   private static final int FILES = 40;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir Path directory;
-  private final List<PluggedDisk> disks = new ArrayList<>();
+  private final List<PowerCutDisk> disks = new ArrayList<>();
 
   @AfterEach
   void unmount() {
-    disks.forEach(PluggedDisk::close);
+    disks.forEach(PowerCutDisk::close);
   }
 
   private void withThreeDisks(ClusterNode server) {
@@ -47,7 +47,7 @@ class P7LostDiskTest {
       return;
     }
     for (String name : List.of("one", "two", "three")) {
-      disks.add(PluggedDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
+      disks.add(PowerCutDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
     }
     server.configure("dataDir", "[one, two, three]");
     server.configure("diskTimeout", "12s");
@@ -76,7 +76,7 @@ class P7LostDiskTest {
       cluster.restart("s1");
       awaitAllOnce(cluster, 3 * FILES);
       cluster.awaitStorageNodesUp(1);
-      await().atMost(PATIENCE).until(() -> lostDisks(admin).isEmpty());
+      await().atMost(TIMEOUT).until(() -> lostDisks(admin).isEmpty());
       readAll(admin);
     }
   }
@@ -84,13 +84,13 @@ class P7LostDiskTest {
   private void loseTwo(LocalCluster cluster, Skerry admin) throws IOException {
     disks.get(1).cut();
     write(admin, FILES, 2 * FILES);
-    await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/two: "));
+    await().atMost(TIMEOUT).until(() -> lostDisks(admin).contains("/two: "));
     assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_failed"));
     awaitAllOnce(cluster, 2 * FILES);
 
     disks.get(0).hang();
     write(admin, 2 * FILES, 3 * FILES);
-    await().atMost(PATIENCE).until(() -> lostDisks(admin).contains("/one: it has not answered"));
+    await().atMost(TIMEOUT).until(() -> lostDisks(admin).contains("/one: it has not answered"));
     awaitAllOnce(cluster, 3 * FILES);
   }
 
@@ -105,7 +105,7 @@ class P7LostDiskTest {
   private static void awaitAllOnce(LocalCluster cluster, int files) {
     long bytes = IntStream.range(0, files).mapToLong(i -> content(i).length).sum();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertEquals(

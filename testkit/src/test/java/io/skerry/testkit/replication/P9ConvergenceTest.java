@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// what is of an older incarnation is kept. Bytes that rot are found by reading, and replaced.
 @Order(1)
 class P9ConvergenceTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int FILES = 24;
   private static final int FOREIGN = 5;
@@ -78,9 +78,9 @@ class P9ConvergenceTest {
         tampered = tamper(node);
       }
       cluster.restart("s1");
-      await().atMost(PATIENCE).pollInterval(POLL).until(() -> divergent(admin) == 1);
+      await().atMost(TIMEOUT).pollInterval(POLL).until(() -> inconsistent(admin) == 1);
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      await().atMost(PATIENCE).pollInterval(POLL).ignoreExceptions().until(() -> repaired(admin));
+      await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> repaired(admin));
       assertEquals(List.of("storage node s1"), subjects(admin), "the old chunk is kept and shown");
       assertTrue(cli.run(List.of("explain", "s1")).out().contains("they are kept"));
       awaitDeleted(cluster, tampered);
@@ -107,7 +107,7 @@ class P9ConvergenceTest {
       assertEquals(1, rot("s2", 1));
       cluster.restart("s2");
       cluster.awaitStorageNodesUp(3);
-      await().atMost(PATIENCE).pollInterval(POLL).until(() -> foundByReading("s2"));
+      await().atMost(TIMEOUT).pollInterval(POLL).until(() -> foundByReading("s2"));
       awaitReplaced("s2", 1);
     }
     assertNothingDamaged(List.of("s1", "s2"));
@@ -124,10 +124,10 @@ class P9ConvergenceTest {
 
   private static void awaitPaid(Skerry admin) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
-        .until(() -> admin.cluster().health().debts() == 0);
+        .until(() -> admin.cluster().health().missingReplicas() == 0);
   }
 
   private static void assertNothingDamaged(List<String> nodes) throws Exception {
@@ -157,7 +157,7 @@ class P9ConvergenceTest {
       nodes.forEach(cluster::restart);
       cluster.awaitStorageNodesUp(3);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(POLL)
           .until(
               () -> {
@@ -191,17 +191,17 @@ class P9ConvergenceTest {
 
   /// Until none is left. What nothing refers to any more is not fetched but deleted, a minute
   /// later; and what a leader has missed is told again after a minute.
-  private static void awaitReplaced(String node, int copies) {
+  private static void awaitReplaced(String node, int replicas) {
     await()
-        .atMost(PATIENCE.multipliedBy(3))
+        .atMost(TIMEOUT.multipliedBy(3))
         .pollInterval(POLL)
         .until(
             () ->
                 StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total")
-                        >= copies
+                        >= replicas
                     && StatusPages.metric(cluster, node, "skerry_storage_corrupt_replicas") == 0);
     assertEquals(
-        copies, StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total"));
+        replicas, StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total"));
     assertTrue(StatusPages.metric(cluster, node, "skerry_storage_chunks_fetched") > 0);
   }
 
@@ -255,7 +255,7 @@ class P9ConvergenceTest {
   private static void awaitDeleted(LocalCluster cluster, Tampered tampered) throws Exception {
     int deleted = tampered.foreign().size();
     await()
-        .atMost(PATIENCE.multipliedBy(2)) // a new leader first hears what clients read
+        .atMost(TIMEOUT.multipliedBy(2)) // a new leader first hears what clients read
         .pollInterval(POLL)
         .until(() -> StatusPages.metric(cluster, "s1", "skerry_storage_chunks_deleted") >= deleted);
     cluster.stop("s1");
@@ -290,21 +290,21 @@ class P9ConvergenceTest {
 
   private static void awaitWell(Skerry admin) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));
   }
 
-  private static long divergent(Skerry admin) throws Exception {
-    return admin.cluster().health().divergent();
+  private static long inconsistent(Skerry admin) throws Exception {
+    return admin.cluster().health().inconsistent();
   }
 
   private static boolean repaired(Skerry admin) throws Exception {
     HealthReport report = admin.cluster().health();
     assertFalse(report.status().equals("failed"), report.toString());
-    return report.divergent() == 0
-        && report.debts() == 0
+    return report.inconsistent() == 0
+        && report.missingReplicas() == 0
         && report.problems().stream().anyMatch(it -> it.doing().equals("they are kept"));
   }
 

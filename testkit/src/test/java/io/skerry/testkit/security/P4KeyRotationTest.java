@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them; only a backup from before brings them back.
 @Tag("e2e")
 class P4KeyRotationTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);
   private static final int FILES = 60;
 
@@ -63,7 +63,7 @@ class P4KeyRotationTest {
         rotateMaster(cluster, cli, admin, keyFile);
 
         int before = written.get();
-        await().atMost(PATIENCE).until(() -> written.get() > before || client.isDone());
+        await().atMost(TIMEOUT).until(() -> written.get() > before || client.isDone());
         stop.set(true);
         client.join();
         cluster.killAll();
@@ -121,7 +121,7 @@ class P4KeyRotationTest {
     String leader = cluster.awaitLeader(1);
     cluster.kill(leader);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
         .until(() -> demo(admin).equals(new KeyStatus("demo", 2, 0, 100, false)));
@@ -143,28 +143,28 @@ class P4KeyRotationTest {
     KeyStoreText both = KeyStoreText.parse(Files.readString(keyFile));
     String former = both.entries().get(0).name();
     String fresh = both.entries().get(1).name();
-    await().atMost(PATIENCE).pollInterval(POLL).until(() -> changed(cli.run(rotate)));
+    await().atMost(TIMEOUT).pollInterval(POLL).until(() -> changed(cli.run(rotate)));
     String leader = cluster.awaitLeader(0);
     cluster.kill(leader);
     List<String> drop = List.of("key", "drop", keyFile.toString());
-    await().atMost(PATIENCE).until(() -> master(admin).filter(fresh::equals).isPresent());
+    await().atMost(TIMEOUT).until(() -> master(admin).filter(fresh::equals).isPresent());
     String refused = cli.run(drop).err();
     assertTrue(refused.contains("may need a former master key"), refused);
     cluster.restart(leader);
-    await().atMost(PATIENCE).pollInterval(POLL).until(() -> cli.run(drop).exitCode() == 0);
+    await().atMost(TIMEOUT).pollInterval(POLL).until(() -> cli.run(drop).exitCode() == 0);
     String left = Files.readString(keyFile);
     assertEquals(List.of(both.entries().get(1)), KeyStoreText.parse(left).entries(), former);
   }
 
   /// Until every server has read its file again, one of them is named.
   private static boolean changed(CliRun.Result rotated) {
-    String why = rotated.err();
+    String reason = rotated.err();
     assertTrue(
         rotated.exitCode() == 0
-            || why.contains("the newest; add one")
-            || why.contains(" is down, and must get the new key")
-            || why.contains(" lacks the new master key "),
-        why);
+            || reason.contains("the newest; add one")
+            || reason.contains(" is down, and must get the new key")
+            || reason.contains(" lacks the new master key "),
+        reason);
     return rotated.exitCode() == 0;
   }
 
@@ -181,7 +181,7 @@ class P4KeyRotationTest {
     readAll(alice);
     long hits = alice.metadataCache().hits();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               alice.files().open(path(0)).close();

@@ -19,7 +19,7 @@ import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -44,7 +44,7 @@ class P5ActingTest {
   private static final int STRANGER = 47_110;
 
   /// A removed right is gone everywhere within the bound of P5.
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private Optional<Skerry> admin = Optional.empty();
   private Optional<Skerry> alice = Optional.empty();
@@ -80,7 +80,7 @@ class P5ActingTest {
     assertEquals(List.of(ranges), set.actsFor());
     boolean allowed = ranges.length > 0;
     // Each server reads its own replica of group 0, which is a moment behind the leader's.
-    await().atMost(PATIENCE).until(() -> acts() == allowed);
+    await().atMost(TIMEOUT).until(() -> acts() == allowed);
   }
 
   private boolean acts() throws SkerryException {
@@ -118,7 +118,7 @@ class P5ActingTest {
   private static List<Callable<?>> looks(FileSystem files, String directory) {
     return List.of(
         () -> files.list(directory),
-        () -> KeptFiles.of(files).find(directory + "/f"),
+        () -> CachedFiles.of(files).find(directory + "/f"),
         () -> files.exists(directory + "/missing"),
         () -> files.attributes().list(directory + "/f"),
         () -> files.attributes().acl(directory + "/f"),
@@ -127,7 +127,7 @@ class P5ActingTest {
 
   private static void awaitKept(Skerry client, PosixUser user, String directory) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               long hits = client.metadataCache().hits();
@@ -151,9 +151,10 @@ class P5ActingTest {
       PosixUser withoutGroup = new PosixUser(STRANGER, STRANGER, List.of());
       for (FileSystem other : List.of(own, own.actingFor(aliceHere), own.actingFor(withoutGroup))) {
         awaitKept(client, stranger, directory);
-        assertEquals(Optional.empty(), KeptFiles.of(other).stat(directory + "/f"));
+        assertEquals(Optional.empty(), CachedFiles.of(other).stat(directory + "/f"));
         looks(other, directory).forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
-        refused(ErrorCode.PERMISSION_DENIED, () -> KeptFiles.of(other).openAhead(directory + "/f"));
+        refused(
+            ErrorCode.PERMISSION_DENIED, () -> CachedFiles.of(other).openAhead(directory + "/f"));
       }
       root.setMode(directory, 0700);
       looks(own.actingFor(stranger), directory)
@@ -174,7 +175,8 @@ class P5ActingTest {
           .atMost(Duration.ofSeconds(12)) // an answer lives for 20
           .untilAsserted(
               () ->
-                  refused(ErrorCode.NOT_PERMITTED, () -> KeptFiles.of(his).find(directory + "/f")));
+                  refused(
+                      ErrorCode.NOT_PERMITTED, () -> CachedFiles.of(his).find(directory + "/f")));
     }
   }
 
@@ -268,7 +270,7 @@ class P5ActingTest {
     admin.orElseThrow().cluster().setActing("alice", List.of(new IdRange(STRANGER, STRANGER)));
     try (Skerry keeping = Skerry.connect(config)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> {
                 keeping.files().stat("/demo/acting-kept/f");
@@ -276,7 +278,7 @@ class P5ActingTest {
               });
       FileSystem others = keeping.files().actingFor(stranger);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptionsMatching(P5ActingTest::notYet)
           .until(() -> others.stat("/demo").isDirectory());
       refused(ErrorCode.PERMISSION_DENIED, () -> others.stat("/demo/acting-kept/f"));

@@ -27,8 +27,8 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.transport.security.Behalf;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.ServerNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 class P5CallLineTest {
   private static final String STAT = NamespaceServiceGrpc.getStatMethod().getFullMethodName();
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final LocalCluster cluster;
@@ -82,31 +82,31 @@ class P5CallLineTest {
     return ClientCalls.blockingBidiStreamingCall(
         channel,
         CallServiceGrpc.getCallsMethod(),
-        CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   /// Sends the calls as one message and waits for an answer to each.
   private static Map<Long, CallAnswer> ask(
       BlockingClientCall<CallBatch, AnswerBatch> stream, Call... calls) throws Exception {
     stream.write(CallBatch.newBuilder().addAllCalls(List.of(calls)).build());
-    Map<Long, CallAnswer> answers = new TreeMap<>();
-    while (answers.size() < calls.length) {
-      for (CallAnswer answer : stream.read().getAnswersList()) {
-        assertEquals(null, answers.put(answer.getNumber(), answer), "answered twice");
+    Map<Long, CallAnswer> responses = new TreeMap<>();
+    while (responses.size() < calls.length) {
+      for (CallAnswer response : stream.read().getAnswersList()) {
+        assertEquals(null, responses.put(response.getNumber(), response), "answered twice");
       }
     }
-    return answers;
+    return responses;
   }
 
   /// The same at the server that leads the group of /demo.
   private Map<Long, CallAnswer> askLeader(String user, Call... calls) throws Exception {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (true) {
       for (String server : cluster.metadataServers()) {
-        Map<Long, CallAnswer> answers = ask(stream(user, server), calls);
-        if (answers.values().stream()
+        Map<Long, CallAnswer> responses = ask(stream(user, server), calls);
+        if (responses.values().stream()
             .noneMatch(it -> code(it).equals(Optional.of(ErrorCode.NOT_LEADER)))) {
-          return answers;
+          return responses;
         }
       }
       if (System.nanoTime() > end) {
@@ -115,13 +115,13 @@ class P5CallLineTest {
     }
   }
 
-  private static CallAnswer answer(Map<Long, CallAnswer> answers, long number) {
-    return Optional.ofNullable(answers.get(number)).orElseThrow();
+  private static CallAnswer answer(Map<Long, CallAnswer> responses, long number) {
+    return Optional.ofNullable(responses.get(number)).orElseThrow();
   }
 
-  private static Optional<ErrorCode> code(CallAnswer answer) {
-    return answer.hasError()
-        ? Optional.of(ErrorCode.ofNumber(answer.getError().getCode()))
+  private static Optional<ErrorCode> code(CallAnswer response) {
+    return response.hasError()
+        ? Optional.of(ErrorCode.ofNumber(response.getError().getCode()))
         : Optional.empty();
   }
 
@@ -141,17 +141,18 @@ class P5CallLineTest {
 
   @Test
   void eachCallHasItsOwnAnswer() throws Exception {
-    Map<Long, CallAnswer> answers =
+    Map<Long, CallAnswer> responses =
         askLeader(
             "alice",
             stat(11, "line-private"),
             stat(12, "nothing"),
             stat(13, "line-private", "inner"));
-    assertEquals(Optional.of(ErrorCode.NOT_FOUND), code(answer(answers, 12)));
-    long outer = StatReply.parseFrom(answer(answers, 11).getReply()).getAttributes().getInode();
-    long inner = StatReply.parseFrom(answer(answers, 13).getReply()).getAttributes().getInode();
+    assertEquals(Optional.of(ErrorCode.NOT_FOUND), code(answer(responses, 12)));
+    long outer = StatReply.parseFrom(answer(responses, 11).getReply()).getAttributes().getInode();
+    long inner = StatReply.parseFrom(answer(responses, 13).getReply()).getAttributes().getInode();
     assertEquals(
-        List.of(0, 0), List.of(answer(answers, 11).getStatus(), answer(answers, 13).getStatus()));
+        List.of(0, 0),
+        List.of(answer(responses, 11).getStatus(), answer(responses, 13).getStatus()));
     try (Skerry alice = cluster.connect("alice")) {
       assertEquals(alice.files().stat("/demo/line-private").inode(), outer);
       assertEquals(alice.files().stat("/demo/line-private/inner").inode(), inner);
@@ -160,26 +161,26 @@ class P5CallLineTest {
 
   @Test
   void theCallersRightsDecideAndActingForOthersIsARight() throws Exception {
-    byte[] claim = new Behalf(47_111, 47_111, List.of()).bytes();
+    byte[] claim = new Impersonation(47_111, 47_111, List.of()).bytes();
     Call forAnother =
         stat(2, "line-private").toBuilder().setBehalf(ByteString.copyFrom(claim)).build();
     Call forNobody =
         stat(3, "line-private").toBuilder().setBehalf(ByteString.copyFromUtf8("x")).build();
-    Map<Long, CallAnswer> answers =
+    Map<Long, CallAnswer> responses =
         askLeader("bob", stat(1, "line-private", "inner"), forAnother, forNobody);
-    assertEquals(Optional.of(ErrorCode.PERMISSION_DENIED), code(answer(answers, 1)));
-    assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(answer(answers, 2)));
-    assertEquals(Optional.of(ErrorCode.INVALID_ARGUMENT), code(answer(answers, 3)));
+    assertEquals(Optional.of(ErrorCode.PERMISSION_DENIED), code(answer(responses, 1)));
+    assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(answer(responses, 2)));
+    assertEquals(Optional.of(ErrorCode.INVALID_ARGUMENT), code(answer(responses, 3)));
   }
 
   @Test
   void nothingButCallsOnNamesIsTakenAndNonsenseHarmsNoOtherCall() throws Exception {
     ByteString nonsense = ByteString.copyFrom(new byte[] {(byte) 0xff, 1, 2});
-    Map<Long, CallAnswer> answers =
+    Map<Long, CallAnswer> responses =
         askLeader(
             "alice",
             call(1, ClusterServiceGrpc.getDescribeClusterMethod().getFullMethodName(), nonsense),
-            call(2, RoleGate.RAFT_SERVICE + "/RequestVote", nonsense),
+            call(2, AuthorizationInterceptor.RAFT_SERVICE + "/RequestVote", nonsense),
             call(3, "no method", nonsense),
             call(4, STAT, nonsense),
             stat(5, "line-private"));
@@ -190,7 +191,7 @@ class P5CallLineTest {
             Status.Code.UNIMPLEMENTED.value(),
             Status.Code.INVALID_ARGUMENT.value(),
             Status.Code.OK.value());
-    assertEquals(expected, answers.values().stream().map(CallAnswer::getStatus).toList());
+    assertEquals(expected, responses.values().stream().map(CallAnswer::getStatus).toList());
   }
 
   @Test

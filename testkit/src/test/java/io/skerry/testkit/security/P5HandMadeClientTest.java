@@ -53,7 +53,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// P5: what the library would never send harms nobody but its sender.
 @ExtendWith(SharedCluster.class)
 class P5HandMadeClientTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final List<MethodDescriptor<?, ?>> SILENT =
       List.of(
           NamespaceServiceGrpc.getStatMethod(),
@@ -89,13 +89,13 @@ class P5HandMadeClientTest {
   private SessionServiceGrpc.SessionServiceBlockingStub sessions(MutualTls tls, String server)
       throws IOException {
     return SessionServiceGrpc.newBlockingStub(channel(tls, server))
-        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private MutualTls byToken(String user, TokenScope scope) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
       String token = admin.cluster().createAccessToken(user, "", Duration.ofHours(1), scope).text();
-      return ClientConfig.ofToken(TokenLogin.begin(token, PATIENCE)).tls();
+      return ClientConfig.ofToken(TokenLogin.begin(token, TIMEOUT)).tls();
     }
   }
 
@@ -128,7 +128,7 @@ class P5HandMadeClientTest {
       }
     }
 
-    await().atMost(PATIENCE).until(() -> refused.get() >= CALLS_OF_A_CONNECTION);
+    await().atMost(TIMEOUT).until(() -> refused.get() >= CALLS_OF_A_CONNECTION);
 
     try (Skerry alice = cluster.connect("alice")) {
       alice.files().makeDirectory("/demo/beside-the-greedy", 0755);
@@ -152,7 +152,7 @@ class P5HandMadeClientTest {
     String leader = leader();
     try (Skerry alice = cluster.connect("alice")) {
       String token = alice.cluster().createAccessToken("", "", Duration.ofSeconds(15)).text();
-      MutualTls tls = ClientConfig.ofToken(TokenLogin.begin(token, PATIENCE)).tls();
+      MutualTls tls = ClientConfig.ofToken(TokenLogin.begin(token, TIMEOUT)).tls();
 
       assertAllEnd(Status.Code.UNAVAILABLE, beginSilent(channel(tls, leader)));
     }
@@ -167,7 +167,7 @@ class P5HandMadeClientTest {
   }
 
   private static void assertAllEnd(Status.Code expected, Queue<StatusRuntimeException> ends) {
-    await().atMost(PATIENCE).until(() -> ends.size() == SILENT.size());
+    await().atMost(TIMEOUT).until(() -> ends.size() == SILENT.size());
     ends.forEach(end -> assertEquals(expected, end.getStatus().getCode(), end::toString));
   }
 
@@ -211,7 +211,7 @@ class P5HandMadeClientTest {
           .sendMessage(large);
       int sent = i;
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(5))
           .until(() -> ended.availablePermits() >= sent);
     }
@@ -232,7 +232,7 @@ class P5HandMadeClientTest {
               .setMethod(NamespaceServiceGrpc.getListMethod().getFullMethodName())
               .setRequest(large.toByteString());
       line.write(CallBatch.newBuilder().addCalls(call).build());
-      assertEquals(i, line.read(PATIENCE.toSeconds(), TimeUnit.SECONDS).getAnswers(0).getNumber());
+      assertEquals(i, line.read(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getAnswers(0).getNumber());
     }
     assertEquals(Optional.empty(), refusal(channel, padded(6)), "too long to be looked at");
   }
@@ -245,7 +245,7 @@ class P5HandMadeClientTest {
   private static Optional<ErrorCode> refusal(ManagedChannel channel, ListRequest nonsense) {
     var names =
         NamespaceServiceGrpc.newBlockingStub(channel)
-            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     return code(assertThrows(StatusRuntimeException.class, () -> names.list(nonsense)));
   }
 
@@ -259,7 +259,7 @@ class P5HandMadeClientTest {
     MutualTls alice = cluster.config("alice", "a").tls();
     // An election may come between any two calls.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreException(StatusRuntimeException.class)
         .untilAsserted(
             () -> {

@@ -17,7 +17,7 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -111,7 +111,7 @@ class P5NamespaceRolesTest {
           .atMost(REVOCATION_BOUND)
           .until(
               () ->
-                  KeptFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                  CachedFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
                       > 0);
 
       alice.cluster().grantRole("roles-none", "everybody", NamespaceRole.NONE);
@@ -159,7 +159,7 @@ class P5NamespaceRolesTest {
           .ignoreException(SkerryException.class)
           .until(
               () ->
-                  KeptFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                  CachedFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
                       > 0);
       assertArrayEquals(CONTENT, Contents.read(forHim, file));
 

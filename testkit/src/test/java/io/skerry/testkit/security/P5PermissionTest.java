@@ -39,7 +39,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.ServerNames;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -249,7 +249,7 @@ class P5PermissionTest {
         ClusterServiceGrpc.getDescribeClusterMethod().toBuilder(
                 io.grpc.protobuf.ProtoUtils.marshaller(DescribeClusterRequest.getDefaultInstance()),
                 io.grpc.protobuf.ProtoUtils.marshaller(DescribeClusterRequest.getDefaultInstance()))
-            .setFullMethodName(RoleGate.RAFT_SERVICE + "/RequestVote")
+            .setFullMethodName(AuthorizationInterceptor.RAFT_SERVICE + "/RequestVote")
             .build();
     ClientCalls.blockingUnaryCall(
         channel,

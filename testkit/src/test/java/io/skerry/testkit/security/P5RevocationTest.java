@@ -83,29 +83,28 @@ class P5RevocationTest {
 
   @Test
   void aProgramGoesOnWithTheNextCertificateOfItsUserAndWithNobodyElses(
-      LocalCluster cluster, @TempDir Path folder) throws Exception {
+      LocalCluster cluster, @TempDir Path dir) throws Exception {
     try (Skerry admin = cluster.connect("admin")) {
       admin.cluster().createUser("dora", 0, List.of());
       admin.cluster().createUser("emil", 0, List.of());
-      NodeFiles.writeIdentity(folder, joined(admin, "dora"));
-      try (Skerry dora =
-          Skerry.connect(ClientConfig.ofIdentity(folder, cluster.metadataServers()))) {
+      NodeFiles.writeIdentity(dir, joined(admin, "dora"));
+      try (Skerry dora = Skerry.connect(ClientConfig.ofIdentity(dir, cluster.metadataServers()))) {
         admin.cluster().revokeUser("dora");
         awaitRefused(() -> dora.files().stat("/demo"));
 
-        NodeFiles.writeIdentity(folder, joined(admin, "emil"));
+        NodeFiles.writeIdentity(dir, joined(admin, "emil"));
         await()
             .during(Duration.ofSeconds(3))
             .atMost(BOUND)
             .untilAsserted(() -> assertThrows(SkerryException.class, dora.cluster()::whoAmI));
 
-        NodeFiles.writeIdentity(folder, joined(admin, "dora"));
+        NodeFiles.writeIdentity(dir, joined(admin, "dora"));
         await()
             .atMost(BOUND)
             .ignoreExceptions()
             .until(() -> dora.cluster().whoAmI().name().equals("dora"));
         X509Certificate next =
-            Pem.certificates(Files.readString(folder.resolve("certificate.pem"))).getFirst();
+            Pem.certificates(Files.readString(dir.resolve("certificate.pem"))).getFirst();
         assertEquals(next.getNotAfter().toInstant(), dora.accessEnds());
       }
     }

@@ -75,17 +75,17 @@ class P5StolenNodeTest {
   private static MutualTls stolen;
 
   @BeforeAll
-  static void stealTheFolder() throws Exception {
+  static void stealTheDir() throws Exception {
     cluster = LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"));
     try (Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/secret", CONTENT);
     }
     cluster.stop("s1");
     copy = directory.resolve("copy");
-    Path folder = cluster.server("s1").directory();
-    try (Stream<Path> files = Files.walk(folder)) {
+    Path dir = cluster.server("s1").directory();
+    try (Stream<Path> files = Files.walk(dir)) {
       for (Path file : files.toList()) {
-        Files.copy(file, copy.resolve(folder.relativize(file)));
+        Files.copy(file, copy.resolve(dir.relativize(file)));
       }
     }
     cluster.restart("s1");

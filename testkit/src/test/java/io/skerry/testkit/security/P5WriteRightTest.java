@@ -27,7 +27,7 @@ class P5WriteRightTest {
   private static final CreateOptions UPDATING = CreateOptions.defaults().updating();
 
   /// Less than the life of a handle, whose end would refuse, too.
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Test
   void theRightEndsWithTheLastEditor(LocalCluster cluster) throws Exception {
@@ -92,7 +92,7 @@ class P5WriteRightTest {
 
   private static void awaitRefusal(FileSystem files, String opened) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertEquals(

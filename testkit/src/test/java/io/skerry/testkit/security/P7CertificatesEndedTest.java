@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.security.CertificateAuthority;
-import io.skerry.metadata.server.Certification;
+import io.skerry.metadata.server.OfflineCertificateIssuer;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -65,16 +65,14 @@ class P7CertificatesEndedTest {
     X509Certificate certificate =
         authority.issue(
             new PeerIdentity("test", Role.USER, "alice"), pair.getPublic(), List.of(), issued);
-    Path folder = Files.createDirectories(directory.resolve(".config/skerry"));
-    Files.writeString(folder.resolve("c"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
+    Path dir = Files.createDirectories(directory.resolve(".config/skerry"));
+    Files.writeString(dir.resolve("c"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
     Files.writeString(
-        folder.resolve("a"), Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+        dir.resolve("a"), Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+    Files.writeString(dir.resolve("k"), Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
+    Files.setPosixFilePermissions(dir.resolve("k"), PosixFilePermissions.fromString("rw-------"));
     Files.writeString(
-        folder.resolve("k"), Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()));
-    Files.setPosixFilePermissions(
-        folder.resolve("k"), PosixFilePermissions.fromString("rw-------"));
-    Files.writeString(
-        folder.resolve("config.yaml"),
+        dir.resolve("config.yaml"),
         """
         default: test
         clusters:
@@ -89,17 +87,17 @@ class P7CertificatesEndedTest {
   }
 
   private Path certify(LocalCluster cluster, String role, String name) throws IOException {
-    Path folder = directory.resolve(name);
-    new Certification(role, name, folder)
+    Path dir = directory.resolve(name);
+    new OfflineCertificateIssuer(role, name, dir)
         .write(
             directory.resolve("cluster/keys/master.key"),
             cluster.server("m1").directory().resolve("data"));
-    return folder;
+    return dir;
   }
 
-  private void assertRefused(LocalCluster cluster, String role, String name, String why) {
+  private void assertRefused(LocalCluster cluster, String role, String name, String reason) {
     String said = assertThrows(IOException.class, () -> certify(cluster, role, name)).toString();
-    assertTrue(said.contains(why), said);
+    assertTrue(said.contains(reason), said);
   }
 
   private static void replace(Path old, Path fresh) throws IOException {

@@ -51,7 +51,7 @@ class BenchTest {
   void whoIsInterruptedRemovesHisFolder(LocalCluster cluster) throws Exception {
     CliRun cli = CliRun.of(cluster, home, List.of("alice"));
     cli.succeed("mkdir", "/demo/broken-off");
-    String folder = "/demo/broken-off/.bench-" + ProcessHandle.current().pid();
+    String dir = "/demo/broken-off/.bench-" + ProcessHandle.current().pid();
     String command = "bench meta --threads 1 --seconds 600 --warm-up 0 --path /demo/broken-off";
     FutureTask<CliRun.Result> bench =
         new FutureTask<>(() -> cli.run(List.of(command.split(" ", -1))));
@@ -60,13 +60,13 @@ class BenchTest {
       try {
         await()
             .atMost(Duration.ofSeconds(60))
-            .until(() -> alice.files().exists(folder + "/meta1/t0/d0"));
+            .until(() -> alice.files().exists(dir + "/meta1/t0/d0"));
       } finally {
         thread.interrupt();
       }
 
       assertEquals(List.of("skerry: interrupted"), bench.get(60, TimeUnit.SECONDS).errorLines());
-      assertFalse(alice.files().exists(folder));
+      assertFalse(alice.files().exists(dir));
     }
   }
 }

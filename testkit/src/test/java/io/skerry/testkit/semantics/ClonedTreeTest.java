@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeClone;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -53,7 +53,8 @@ class ClonedTreeTest {
       assertEquals(0, copied.exitCode(), copied.err());
       assertTrue(copied.out().contains("\"files\":" + DIRECTORIES * FILES), copied.out());
       assertEquals(
-          files.usage("/demo/cloned/original", Links.KEEP), files.usage("/demo/again", Links.KEEP));
+          files.usage("/demo/cloned/original", LinkPolicy.KEEP),
+          files.usage("/demo/again", LinkPolicy.KEEP));
 
       FileStatus before = files.stat("/demo/cloned/original/7/below");
       files.deleteTreeForGood("/demo/cloned");

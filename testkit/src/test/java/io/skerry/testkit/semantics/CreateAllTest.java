@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// Files that are made in one call have each their own outcome.
 @ExtendWith(SharedCluster.class)
 class CreateAllTest {
-  private static final String FOLDER = "/demo/create-all";
+  private static final String DIR = "/demo/create-all";
 
   private static List<String> words(List<CreateOutcome> outcomes) {
     return outcomes.stream()
@@ -41,17 +41,17 @@ class CreateAllTest {
     CreateOptions secret = CreateOptions.defaults().withMode(0600);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withMemoryBytes(4 << 20))) {
       FileSystem files = alice.files();
-      files.makeDirectory(FOLDER, 0755);
-      Contents.write(files, FOLDER + "/taken", new byte[3]);
+      files.makeDirectory(DIR, 0755);
+      Contents.write(files, DIR + "/taken", new byte[3]);
       List<SmallFile> batch =
           List.of(
               SmallFile.of("/no-namespace/file", content),
-              SmallFile.of(FOLDER + "/empty", new byte[0]),
-              SmallFile.of(FOLDER + "/taken", new byte[5]),
-              SmallFile.of(FOLDER + "/large", content),
-              SmallFile.of(FOLDER + "/missing/file", new byte[5]),
+              SmallFile.of(DIR + "/empty", new byte[0]),
+              SmallFile.of(DIR + "/taken", new byte[5]),
+              SmallFile.of(DIR + "/large", content),
+              SmallFile.of(DIR + "/missing/file", new byte[5]),
               SmallFile.of("/demo", new byte[5]),
-              new SmallFile(FOLDER + "/part", ByteBuffer.wrap(content, 7, 9_000), secret));
+              new SmallFile(DIR + "/part", ByteBuffer.wrap(content, 7, 9_000), secret));
 
       assertEquals(
           List.of(
@@ -63,17 +63,16 @@ class CreateAllTest {
               "INVALID_ARGUMENT",
               "9000 bytes"),
           words(files.createAll(batch)));
-      assertArrayEquals(new byte[3], Contents.read(files, FOLDER + "/taken"));
-      assertArrayEquals(content, Contents.read(files, FOLDER + "/large"));
-      assertArrayEquals(
-          Arrays.copyOfRange(content, 7, 9_007), Contents.read(files, FOLDER + "/part"));
-      assertEquals(0600, files.stat(FOLDER + "/part").mode());
+      assertArrayEquals(new byte[3], Contents.read(files, DIR + "/taken"));
+      assertArrayEquals(content, Contents.read(files, DIR + "/large"));
+      assertArrayEquals(Arrays.copyOfRange(content, 7, 9_007), Contents.read(files, DIR + "/part"));
+      assertEquals(0600, files.stat(DIR + "/part").mode());
     }
   }
 
   @Test
   void whoIsInterruptedBeginsNoFile(LocalCluster cluster) throws Exception {
-    String path = FOLDER + "-interrupted";
+    String path = DIR + "-interrupted";
     try (Skerry alice = cluster.connect("alice")) {
       Thread.currentThread().interrupt();
       List<CreateOutcome> outcomes =

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Advisory locks of several clients of one cluster, while leaders die and clients sleep.
 final class LocksTest {
   private static final int DATA_GROUP = 1;
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int LEASE_MILLIS = 4_000;
   private static final LockSpec ALL = LockSpec.exclusive(0, Long.MAX_VALUE);
 
@@ -63,22 +63,22 @@ final class LocksTest {
 
   /// Waits for a lock on a thread of its own.
   private static CompletableFuture<Optional<FileLock>> waiting(FileEditor editor, LockSpec spec) {
-    CompletableFuture<Optional<FileLock>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<FileLock>> response = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
         .start(
             () -> {
               try {
-                answer.complete(editor.lock(spec, PATIENCE));
+                response.complete(editor.lock(spec, TIMEOUT));
               } catch (SkerryException | InterruptedException | RuntimeException e) {
-                answer.completeExceptionally(e);
+                response.completeExceptionally(e);
               }
             });
-    return answer;
+    return response;
   }
 
-  private static FileLock got(CompletableFuture<Optional<FileLock>> answer) throws Exception {
-    return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).orElseThrow();
+  private static FileLock got(CompletableFuture<Optional<FileLock>> response) throws Exception {
+    return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).orElseThrow();
   }
 
   @Test
@@ -127,11 +127,11 @@ final class LocksTest {
         FileEditor a = edit(one, "/demo/woken");
         FileEditor b = edit(other, "/demo/woken")) {
       FileLock first = a.tryLock(ALL).orElseThrow();
-      CompletableFuture<Optional<FileLock>> answer = waiting(b, ALL);
+      CompletableFuture<Optional<FileLock>> response = waiting(b, ALL);
       String leader = cluster.awaitLeader(DATA_GROUP);
       cluster.kill(leader);
       first.close();
-      FileLock second = got(answer);
+      FileLock second = got(response);
       assertTrue(second.fence() > first.fence());
       assertTrue(a.tryLock(ALL).isEmpty());
       cluster.restart(leader);
@@ -174,7 +174,7 @@ final class LocksTest {
       CompletableFuture<Optional<FileLock>> across = waiting(a, LockSpec.exclusive(1, 1));
       CompletableFuture<Optional<FileLock>> back = waiting(b, LockSpec.exclusive(0, 1));
       CompletableFuture.anyOf(across.handle((l, e) -> l), back.handle((l, e) -> l))
-          .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+          .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       boolean first = across.isDone();
       ExecutionException told =
           assertThrows(ExecutionException.class, () -> got(first ? across : back));
@@ -198,7 +198,7 @@ final class LocksTest {
               .start(
                   () -> {
                     try {
-                      ended.complete(b.lock(ALL, PATIENCE).isEmpty());
+                      ended.complete(b.lock(ALL, TIMEOUT).isEmpty());
                     } catch (InterruptedException e) {
                       ended.complete(true);
                     } catch (SkerryException e) {
@@ -206,7 +206,7 @@ final class LocksTest {
                     }
                   });
       waiter.interrupt();
-      assertTrue(ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+      assertTrue(ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       first.close();
       assertTrue(a.tryLock(ALL).isPresent());
     }

@@ -11,7 +11,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -100,7 +100,7 @@ class PosixSemanticsTest {
 
     assertArrayEquals(content, read(bob, "/demo/shortcut/er/up"));
     assertEquals(FileType.SYMBOLIC_LINK, bob.stat("/demo/shortcut").type());
-    assertEquals(FileType.DIRECTORY, bob.stat("/demo/shortcut", Links.FOLLOW).type());
+    assertEquals(FileType.DIRECTORY, bob.stat("/demo/shortcut", LinkPolicy.FOLLOW).type());
     assertEquals("er", bob.list("/demo/shortcut").iterator().next().name());
     alice.createSymbolicLink("/demo/round", "round");
     refused(ErrorCode.SYMBOLIC_LINK_LOOP, () -> alice.open("/demo/round"));

@@ -128,21 +128,20 @@ class TreeCommandsTest {
 
   @Test
   void aFileThatIsReplacedAfterItsListingIsFetchedAllTheSame(@TempDir Path local) throws Exception {
-    String folder = root + "/0/0";
+    String dir = root + "/0/0";
     for (int i = 0; i < 100; i++) {
-      alice.files().cloneFile(folder + "/0", folder + "/before-" + i, 0644);
+      alice.files().cloneFile(dir + "/0", dir + "/before-" + i, 0644);
     }
-    alice.files().cloneFile(folder + "/0", folder + "/last", 0644);
+    alice.files().cloneFile(dir + "/0", dir + "/last", 0644);
     Path copy = local.resolve("copy");
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<String> fetching =
-          threads.submit(
-              () -> commands.succeed("get", "-r", "--parallel=1", folder, copy.toString()));
+          threads.submit(() -> commands.succeed("get", "-r", "--parallel=1", dir, copy.toString()));
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(Duration.ofSeconds(60))
           .until(() -> Files.exists(copy.resolve("0")));
-      alice.files().rename(files.getLast(), folder + "/last", /* replace= */ true);
+      alice.files().rename(files.getLast(), dir + "/last", /* replace= */ true);
       fetching.get();
     }
     assertTrue(Files.exists(copy.resolve("last")));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeUsage;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -33,8 +33,8 @@ class TreeUsageTest {
       }
       files.setMode("/demo/summed/private", 0700);
 
-      assertEquals(new TreeUsage(10, 2, 5_500, 0), files.usage("/demo/summed", Links.KEEP));
-      assertEquals(new TreeUsage(1, 0, 1_000, 0), files.usage("/demo/summed/f1", Links.KEEP));
+      assertEquals(new TreeUsage(10, 2, 5_500, 0), files.usage("/demo/summed", LinkPolicy.KEEP));
+      assertEquals(new TreeUsage(1, 0, 1_000, 0), files.usage("/demo/summed/f1", LinkPolicy.KEEP));
 
       CliRun cli = CliRun.of(cluster, home, List.of("alice", "bob"));
       assertEquals("5500\t/demo/summed\n", cli.run(List.of("du", "-sb", "/demo/summed")).out());

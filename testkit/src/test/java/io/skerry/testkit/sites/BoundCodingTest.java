@@ -10,9 +10,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// follow when the sites change. Their stripes end with them. Nodes s1 to s4 stand at the sites a
 /// to d.
 class BoundCodingTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final Coding CODING = new Coding(2, 1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final ErasureScheme CODING = new ErasureScheme(2, 1);
   private static final int FILES = 6;
   private static final int FILE_MEBIBYTES = 2;
 
@@ -52,7 +52,7 @@ class BoundCodingTest {
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = cluster.connect("admin")) {
       ClusterAdmin calls = admin.cluster();
-      calls.createNamespace(NamespaceSpec.of("here").withSites(SiteCopies.parse("a=1,b=1,c=1")));
+      calls.createNamespace(NamespaceSpec.of("here").withSites(SiteReplicas.parse("a=1,b=1,c=1")));
       calls.updateNamespace(
           "demo",
           NamespaceUpdate.builder()
@@ -62,7 +62,7 @@ class BoundCodingTest {
       calls.updateNamespace(
           "here",
           NamespaceUpdate.builder()
-              .erasureCoding(new Coding(4, 2))
+              .erasureCoding(new ErasureScheme(4, 2))
               .erasureCodingAfter(Duration.ofDays(1))
               .build());
       String problems = calls.health().problems().toString();
@@ -83,7 +83,7 @@ class BoundCodingTest {
       readAll(admin);
       calls.updateNamespace(
           List.of("here"),
-          NamespaceUpdate.builder().sites(SiteCopies.parse("b=1,c=1,d=1")).build());
+          NamespaceUpdate.builder().sites(SiteReplicas.parse("b=1,c=1,d=1")).build());
       awaitMebibytes(cluster, 2, List.of(SHARE, SHARE, SHARE));
       cluster.restart("s1");
       awaitMebibytes(cluster, 1, List.of(0L, SHARE, SHARE, SHARE));
@@ -97,11 +97,11 @@ class BoundCodingTest {
     long all = stripes(calls);
     calls.updateNamespace("here", NamespaceUpdate.builder().disableErasureCoding().build());
     calls.updateNamespace("demo", NamespaceUpdate.builder().disableErasureCoding().build());
-    await().atMost(PATIENCE).until(() -> stripes(calls) < all);
+    await().atMost(TIMEOUT).until(() -> stripes(calls) < all);
     cluster.kill("s2");
     readAll(admin);
     cluster.restart("s2");
-    SiteCopies small = SiteCopies.parse("d=1");
+    SiteReplicas small = SiteReplicas.parse("d=1");
     assertThrows(
         SkerryException.class,
         () ->
@@ -111,13 +111,11 @@ class BoundCodingTest {
     for (int i = 0; i < FILES; i++) {
       admin.files().delete("/here/f" + i);
     }
-    await().atMost(PATIENCE).until(() -> stripes(calls) == 0);
+    await().atMost(TIMEOUT).until(() -> stripes(calls) == 0);
     awaitMebibytes(cluster, 1, List.of(0L, 0L, 0L, 0L));
     calls.updateNamespace(
         List.of("here"), NamespaceUpdate.builder().sites(small).minReplicas(1).build());
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertEquals(List.of(), calls.health().problems()));
+    await().atMost(TIMEOUT).untilAsserted(() -> assertEquals(List.of(), calls.health().problems()));
   }
 
   private static long stripes(ClusterAdmin calls) throws IOException {
@@ -137,7 +135,7 @@ class BoundCodingTest {
   /// Of the nodes from the first on, without what is less than one.
   private static void awaitMebibytes(LocalCluster cluster, int first, List<Long> expected) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(
             () -> {

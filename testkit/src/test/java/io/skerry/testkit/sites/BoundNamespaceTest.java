@@ -11,7 +11,7 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The contents of a namespace that is bound to a site never reach another one, until they are
 /// bound to that. Nodes s1 and s3 stand at site a, s2 at b; later come s4 at b and s5 at a.
 class BoundNamespaceTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int FILES = 12;
   private static final String FETCHED = "skerry_storage_chunks_fetched";
 
@@ -48,8 +48,8 @@ class BoundNamespaceTest {
             .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = Skerry.connect(cluster.config("admin", "b"))) {
-      NamespaceSpec wish = NamespaceSpec.of("here").withSites(SiteCopies.parse("a=2"));
-      assertEquals(2, admin.cluster().createNamespace(wish).copies());
+      NamespaceSpec wish = NamespaceSpec.of("here").withSites(SiteReplicas.parse("a=2"));
+      assertEquals(2, admin.cluster().createNamespace(wish).replicas());
       for (int i = 0; i < FILES; i++) {
         Contents.write(admin.files(), "/here/f" + i, content(i));
       }
@@ -59,7 +59,7 @@ class BoundNamespaceTest {
 
       cluster.kill("s1");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> admin.cluster().health().problems().toString().contains("bound to a=2"));
       cluster.addStorageNode();
       cluster.addStorageNode();
@@ -74,8 +74,8 @@ class BoundNamespaceTest {
   private void moveToTheOtherSite(LocalCluster cluster, Skerry admin, long bytes)
       throws IOException {
     ClusterAdmin calls = admin.cluster();
-    SiteCopies one = SiteCopies.parse("b=1");
-    calls.createNamespace(NamespaceSpec.of("twin").withSites(SiteCopies.parse("a=2")));
+    SiteReplicas one = SiteReplicas.parse("b=1");
+    calls.createNamespace(NamespaceSpec.of("twin").withSites(SiteReplicas.parse("a=2")));
     assertRefused(
         "here,twin",
         () ->
@@ -111,9 +111,9 @@ class BoundNamespaceTest {
   }
 
   private static void whatWouldBreakItIsRefused(ClusterAdmin admin) {
-    NamespaceSpec other = NamespaceSpec.of("other").withSites(SiteCopies.parse("a=1,b=2"));
+    NamespaceSpec other = NamespaceSpec.of("other").withSites(SiteReplicas.parse("a=1,b=2"));
     assertRefused("Site b has 1 storage nodes", () -> admin.createNamespace(other));
-    assertRefused("3 copies together", () -> admin.createNamespace(other.withCopies(2, 1)));
+    assertRefused("3 copies together", () -> admin.createNamespace(other.withReplicas(2, 1)));
     assertRefused(
         "with the metadata",
         () ->
@@ -130,7 +130,7 @@ class BoundNamespaceTest {
   private static void awaitHeld(LocalCluster cluster, Map<String, Long> bytes) {
     for (Map.Entry<String, Long> node : bytes.entrySet()) {
       await(node.toString())
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   (long) StatusPages.metric(cluster, node.getKey(), "skerry_storage_logical_bytes"),

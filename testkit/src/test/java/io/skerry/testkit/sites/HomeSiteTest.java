@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A namespace's metadata is led where it is at home, as long as a server there can.
 class HomeSiteTest {
   private static final int GROUP = 1;
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -52,13 +52,13 @@ class HomeSiteTest {
               .cluster()
               .updateNamespace("demo", NamespaceUpdate.builder().leaderSite(site).build())
               .homeSite());
-      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals(home));
+      await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals(home));
 
       cluster.kill(home);
-      await().atMost(PATIENCE).until(() -> !cluster.awaitLeader(GROUP).equals(home));
+      await().atMost(TIMEOUT).until(() -> !cluster.awaitLeader(GROUP).equals(home));
       admin.files().makeDirectory("/demo/while-it-was-away", 0755);
       cluster.restart(home);
-      await().atMost(PATIENCE).until(() -> cluster.awaitLeader(GROUP).equals(home));
+      await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals(home));
     } catch (SkerryException e) {
       throw new AssertionError(e);
     }

@@ -31,7 +31,7 @@ class RelayedWritesTest {
   private static final int LENGTH = 5 * CHUNK + 77;
 
   /// Of a member that does not answer any more, however slow the machine is.
-  private static final Duration STALL_MAX = Duration.ofSeconds(25);
+  private static final Duration MAX_STALL = Duration.ofSeconds(25);
 
   @TempDir static Path directory;
   private static LocalCluster cluster;
@@ -97,7 +97,7 @@ class RelayedWritesTest {
               trouble.accept(victim[0]);
             });
         Duration took = Duration.ofNanos(System.nanoTime() - before);
-        assertTrue(took.compareTo(STALL_MAX) < 0, took.toString());
+        assertTrue(took.compareTo(MAX_STALL) < 0, took.toString());
         assertArrayEquals(content, Contents.read(alice.files(), "/demo/through-trouble"));
         if (cluster.server(victim[0]).alive()) {
           cluster.resume(victim[0]);

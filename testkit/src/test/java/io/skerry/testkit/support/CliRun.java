@@ -2,9 +2,9 @@ package io.skerry.testkit.support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.cli.CommandLineRun;
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.CommandLineRunner;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.ByteArrayOutputStream;
@@ -40,11 +40,11 @@ public record CliRun(Path home) {
     yaml.append(String.join(", ", servers.stream().map(s -> '"' + s + '"').toList()));
     yaml.append("]\n    identity: ").append(users.get(0)).append("\nidentities:\n");
     for (String user : users) {
-      Path folder = cluster.identity(user);
+      Path dir = cluster.identity(user);
       yaml.append("  ").append(user).append(": {certificate: \"");
-      yaml.append(folder.resolve("certificate.pem")).append("\", key: \"");
-      yaml.append(folder.resolve("key.pem")).append("\", ca: \"");
-      yaml.append(folder.resolve("authority.pem")).append("\"}\n");
+      yaml.append(dir.resolve("certificate.pem")).append("\", key: \"");
+      yaml.append(dir.resolve("key.pem")).append("\", ca: \"");
+      yaml.append(dir.resolve("authority.pem")).append("\"}\n");
     }
     Path config = home.resolve(".config/skerry/config.yaml");
     Files.createDirectories(config.getParent());
@@ -55,10 +55,15 @@ public record CliRun(Path home) {
   public Result run(List<String> arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Shell shell =
-        new Shell(
-            new Globals(), new Terminal(out, err, false), Map.of(), home, home, Optional.empty());
-    int exitCode = new CommandLineRun(shell).run(arguments.toArray(String[]::new));
+    CommandContext shell =
+        new CommandContext(
+            new GlobalOptions(),
+            new Terminal(out, err, false),
+            Map.of(),
+            home,
+            home,
+            Optional.empty());
+    int exitCode = new CommandLineRunner(shell).run(arguments.toArray(String[]::new));
     shell.terminal().flush();
     return new Result(
         exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Metadata servers that come to a cluster, as an operator brings them.
 public final class MetadataJoins {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private MetadataJoins() {}
 
@@ -30,7 +30,7 @@ public final class MetadataJoins {
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(
               () -> {
@@ -48,7 +48,7 @@ public final class MetadataJoins {
   public static void learn(LocalCluster cluster, CliRun cli, String name, String site) {
     start(cluster, cli, name, site, "--learner");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 cli.succeed("node", "list")

@@ -2,16 +2,16 @@ package io.skerry.testkit.support;
 
 import static org.awaitility.Awaitility.await;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.storage.chunk.Checksums;
+import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
-import io.skerry.storage.chunk.Holdings;
-import io.skerry.storage.chunk.SealedBlock;
-import io.skerry.storage.chunk.Verification;
+import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -35,10 +35,10 @@ import java.util.stream.Stream;
 /// classes.
 public final class StoppedNode implements AutoCloseable {
   private static final int BLOCK_BYTES = 4 * 1024;
-  private static final int ROWS_MAX = 10_000;
+  private static final int MAX_ROWS = 10_000;
   private static final int GROUPS = 8;
   private static final int LARGE_BYTES = 50_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final DataDirectory data;
 
@@ -47,10 +47,10 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   public static StoppedNode open(LocalCluster cluster, String name) throws Exception {
-    Path folder = cluster.server(name).directory().resolve("data");
+    Path dir = cluster.server(name).directory().resolve("data");
     String id = cluster.config("admin", "a").cluster();
-    StoppedNode node = new StoppedNode(DataDirectory.open(folder, id, name, Clock.systemUTC()));
-    await().atMost(PATIENCE).until(() -> node.store().look(Holdings::counted));
+    StoppedNode node = new StoppedNode(DataDirectory.open(dir, id, name, Clock.systemUTC()));
+    await().atMost(TIMEOUT).until(() -> node.store().look(ChunkInventory::counted));
     return node;
   }
 
@@ -72,8 +72,8 @@ public final class StoppedNode implements AutoCloseable {
                     .orElse(List.of()));
   }
 
-  private static List<ChunkRecord> all(Holdings held, int pg, int group) {
-    return held.range(pg, group, new ChunkId(0, 0), new ChunkId(-1, -1), ROWS_MAX).chunks();
+  private static List<ChunkRecord> all(ChunkInventory held, int pg, int group) {
+    return held.range(pg, group, new ChunkId(0, 0), new ChunkId(-1, -1), MAX_ROWS).chunks();
   }
 
   /// The counters of all ids of a metadata group that are here.
@@ -89,14 +89,14 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Chunks that are not what was written.
   public List<ChunkKey> damaged() {
-    return store().behind(new ChunkKey(0, new ChunkId(0, 0)), ROWS_MAX).stream()
+    return store().behind(new ChunkKey(0, new ChunkId(0, 0)), MAX_ROWS).stream()
         .filter(this::isDamaged)
         .toList();
   }
 
   private boolean isDamaged(ChunkKey key) {
     try {
-      Verification.verify(store(), store().find(key).orElseThrow());
+      ChunkVerification.verify(store(), store().find(key).orElseThrow());
       return false;
     } catch (ChunkRefusedException e) {
       return true;
@@ -104,7 +104,7 @@ public final class StoppedNode implements AutoCloseable {
   }
 
   /// Flips a byte in the midst of each large file of a node that does not run, the largest first.
-  public static void flipBytes(LocalCluster cluster, String name, int filesMax) throws Exception {
+  public static void flipBytes(LocalCluster cluster, String name, int maxFiles) throws Exception {
     open(cluster, name).close(); // what was in the log only is in such files then
     Path chunks = cluster.server(name).directory().resolve("data/chunks");
     List<Path> tables;
@@ -114,7 +114,7 @@ public final class StoppedNode implements AutoCloseable {
               .filter(file -> file.toString().matches(".*(sst|blob)"))
               .filter(file -> file.toFile().length() > LARGE_BYTES)
               .sorted(Comparator.comparingLong((Path file) -> file.toFile().length()).reversed())
-              .limit(filesMax)
+              .limit(maxFiles)
               .toList();
     }
     for (Path table : tables) {
@@ -138,15 +138,15 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Writes a chunk of zeroes.
   public void write(ChunkKey key, int blocks) {
-    List<SealedBlock> sealed = new ArrayList<>();
-    ByteBuffer all = ByteBuffer.allocate(blocks * (BLOCK_BYTES + SealedLayout.TAG_BYTES));
+    List<EncryptedBlock> encrypted = new ArrayList<>();
+    ByteBuffer all = ByteBuffer.allocate(blocks * (BLOCK_BYTES + BlockLayout.TAG_BYTES));
     for (int i = 0; i < blocks; i++) {
-      ByteBuffer bytes = ByteBuffer.allocate(BLOCK_BYTES + SealedLayout.TAG_BYTES);
-      sealed.add(new SealedBlock(i, Checksums.of(bytes), bytes));
+      ByteBuffer bytes = ByteBuffer.allocate(BLOCK_BYTES + BlockLayout.TAG_BYTES);
+      encrypted.add(new EncryptedBlock(i, Checksums.of(bytes), bytes));
     }
     try (ChunkWrite write = store().restore(key, BLOCK_BYTES, 1)) {
-      sealed.forEach(write::append);
-      var _ = write.seal(blocks * BLOCK_BYTES, Checksums.of(all)).join();
+      encrypted.forEach(write::append);
+      var _ = write.encrypt(blocks * BLOCK_BYTES, Checksums.of(all)).join();
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Threads that write small files f0, f1 ... into a new directory until they are closed. No write
 /// may fail.
 public final class Writers implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final FileSystem files;
   private final String directory;
@@ -80,7 +80,7 @@ public final class Writers implements AutoCloseable {
   /// Waits until a file is acknowledged that is not begun yet.
   public void awaitMore() {
     int before = begun.get();
-    await().atMost(PATIENCE).until(() -> written() > before || !failures.isEmpty());
+    await().atMost(TIMEOUT).until(() -> written() > before || !failures.isEmpty());
     requireNoFailure();
   }
 
@@ -101,7 +101,7 @@ public final class Writers implements AutoCloseable {
   @Override
   public void close() {
     ended = true;
-    await().atMost(PATIENCE).until(() -> threads.stream().noneMatch(Thread::isAlive));
+    await().atMost(TIMEOUT).until(() -> threads.stream().noneMatch(Thread::isAlive));
     requireNoFailure();
   }
 }

@@ -4,10 +4,10 @@ import io.skerry.cli.admin.namespace.NamespaceSetting;
 import io.skerry.cli.admin.node.NodeUse;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
@@ -63,11 +63,11 @@ public final class ExplainCommand implements Callable<Integer> {
       description = "As skerry health prints it, the bare name, group/N, pg/N, or a path.")
   private List<String> words = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<String> lines = new ArrayList<>();
   private final List<Object> problems = new ArrayList<>();
 
-  public ExplainCommand(Shell shell) {
+  public ExplainCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -130,7 +130,7 @@ public final class ExplainCommand implements Callable<Integer> {
           };
     }
     if (!found && !printed(skerry, subject)) {
-      throw Failure.of(
+      throw CommandException.of(
           subject
               + ": no server, namespace or user of that name (nor group/N, pg/N or path);"
               + " see: skerry node list");
@@ -218,8 +218,8 @@ public final class ExplainCommand implements Callable<Integer> {
                 + " group %d",
             name,
             namespace.owner(),
-            namespace.copies(),
-            namespace.minCopies(),
+            namespace.replicas(),
+            namespace.minReplicas(),
             namespace.metadataGroup()));
     if (namespace.trashSeconds() > 0) {
       say("  " + NamespaceSetting.TRASH.line(namespace));
@@ -252,7 +252,8 @@ public final class ExplainCommand implements Callable<Integer> {
         skerry.cluster().describe().groups().stream()
             .filter(candidate -> candidate.group() == number)
             .findFirst()
-            .orElseThrow(() -> Failure.of("group/" + number + ": no such group of metadata"));
+            .orElseThrow(
+                () -> CommandException.of("group/" + number + ": no such group of metadata"));
     say(
         "group "
             + number
@@ -269,10 +270,10 @@ public final class ExplainCommand implements Callable<Integer> {
         description.placementGroups().stream()
             .filter(candidate -> candidate.id() == number)
             .findFirst()
-            .orElseThrow(() -> Failure.of("pg/" + number + ": no such placement group"));
+            .orElseThrow(() -> CommandException.of("pg/" + number + ": no such placement group"));
     String keeps =
         group.stripe() == 0
-            ? group.copies() + " copies"
+            ? group.replicas() + " copies"
             : "a fragment of each chunk in the stripe of pg/" + group.stripe();
     say("pg/" + number + ": " + keeps + ", epoch " + group.epoch());
     Set<String> members = new TreeSet<>();
@@ -290,7 +291,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
     boolean found = printed(skerry, "", it -> mayName(it, number, members) || concerns(it, down));
     long whole = group.states().stream().filter(Set.of("full", "moving")::contains).count();
-    conclude(found, whole >= group.copies());
+    conclude(found, whole >= group.replicas());
   }
 
   /// Whether a problem names a placement group, or is one of a member whose list is cut short.
@@ -301,14 +302,14 @@ public final class ExplainCommand implements Callable<Integer> {
 
   private void file(Skerry skerry, RemotePath path) throws IOException {
     if (path.isRoot()) {
-      throw Failure.of("/: name a namespace, for example /demo");
+      throw CommandException.of("/: name a namespace, for example /demo");
     }
     FileStatus status = skerry.files().stat(path.path());
     NamespaceStatus namespace =
         skerry.cluster().namespaces().stream()
             .filter(candidate -> candidate.name().equals(path.names().getFirst()))
             .findFirst()
-            .orElseThrow(() -> Failure.of(path + ": no such namespace"));
+            .orElseThrow(() -> CommandException.of(path + ": no such namespace"));
     String type =
         status.isDirectory() ? "directory" : status.isRegular() ? "file" : "symbolic link";
     say(
@@ -320,8 +321,8 @@ public final class ExplainCommand implements Callable<Integer> {
             "  sealed in chunks of up to %d bytes, written in %d copies, at least %d before a"
                 + " write ends; metadata in group %d%s",
             namespace.chunkBytes(),
-            namespace.copies(),
-            namespace.minCopies(),
+            namespace.replicas(),
+            namespace.minReplicas(),
             namespace.metadataGroup(),
             status.isRegular() && status.size() <= namespace.inlineBytes()
                 ? ", which keeps files of this size itself"
@@ -332,19 +333,19 @@ public final class ExplainCommand implements Callable<Integer> {
     }
     activities(skerry, path.names().getFirst());
     String own = "namespace " + path.names().getFirst();
-    Optional<FileCopies> copies =
-        status.isRegular() ? copies(skerry, path) : Optional.of(FileCopies.NONE);
-    copies.flatMap(FileCopies::words).ifPresent(line -> say("  " + line));
-    Set<String> down = copies.map(FileCopies::down).orElse(Set.of());
+    Optional<FileReplicas> replicas =
+        status.isRegular() ? replicas(skerry, path) : Optional.of(FileReplicas.NONE);
+    replicas.flatMap(FileReplicas::words).ifPresent(line -> say("  " + line));
+    Set<String> down = replicas.map(FileReplicas::down).orElse(Set.of());
     boolean found = printed(skerry, own, it -> it.subject().equals(own) || concerns(it, down));
-    conclude(found, copies.isPresent() ? down.isEmpty() : healthy(skerry));
+    conclude(found, replicas.isPresent() ? down.isEmpty() : healthy(skerry));
   }
 
   /// Empty for who may not read the file.
-  private Optional<FileCopies> copies(Skerry skerry, RemotePath path) throws IOException {
+  private Optional<FileReplicas> replicas(Skerry skerry, RemotePath path) throws IOException {
     ClusterDescription description = skerry.cluster().describe();
     try (FileReader reader = skerry.files().open(path.path())) {
-      return Optional.of(FileCopies.of(reader.locations(0, Long.MAX_VALUE), description.nodes()));
+      return Optional.of(FileReplicas.of(reader.locations(0, Long.MAX_VALUE), description.nodes()));
     } catch (SkerryException e) {
       say("  where its copies are cannot be seen: " + e.getMessage());
       return Optional.empty();

@@ -1,13 +1,13 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,11 +60,11 @@ public final class FsckCommand implements Callable<Integer> {
               + " as with --contents. It takes as long as for all files.")
   private String path = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<Object> kept = new ArrayList<>();
   private long findings;
 
-  public FsckCommand(Shell shell) {
+  public FsckCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -80,7 +80,7 @@ public final class FsckCommand implements Callable<Integer> {
     if (tree.isPresent()) {
       requireOwnName(skerry.files(), tree.get());
     }
-    Predicate<CheckFinding> inside = finding -> tree.isEmpty() || lies(finding, tree.get());
+    Predicate<FsckFinding> inside = finding -> tree.isEmpty() || lies(finding, tree.get());
     boolean contentsOnly = contents || !without.isEmpty();
     long rows = 0;
     if (!contentsOnly) {
@@ -103,16 +103,16 @@ public final class FsckCommand implements Callable<Integer> {
     for (String name : tree.names()) {
       way += '/' + name;
       if (files.stat(way).isSymbolicLink()) {
-        throw Failure.of(way + ": is a symbolic link; name what it leads to");
+        throw CommandException.of(way + ": is a symbolic link; name what it leads to");
       }
     }
   }
 
-  private static boolean lies(CheckFinding finding, RemotePath tree) {
+  private static boolean lies(FsckFinding finding, RemotePath tree) {
     return tree.isRoot() || (finding.subject() + '/').startsWith(tree.path() + '/');
   }
 
-  private Consumer<CheckFinding> told(Predicate<CheckFinding> wanted) {
+  private Consumer<FsckFinding> told(Predicate<FsckFinding> wanted) {
     return finding -> {
       if (!wanted.test(finding)) {
         return;

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
@@ -22,9 +22,9 @@ public final class HealthCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public HealthCommand(Shell shell) {
+  public HealthCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -49,9 +49,9 @@ public final class HealthCommand implements Callable<Integer> {
         "problems",
         report.problems().stream().map(HealthCommand::json).toList(),
         "debts",
-        report.debts(),
+        report.missingReplicas(),
         "divergent",
-        report.divergent(),
+        report.inconsistent(),
         "activities",
         report.activities(),
         "warnings",
@@ -69,8 +69,8 @@ public final class HealthCommand implements Callable<Integer> {
   private void print(HealthReport report) {
     Terminal terminal = shell.terminal();
     terminal.line("status: " + report.status());
-    terminal.line("copies still to be made: " + report.debts());
-    terminal.line("divergent replicas: " + report.divergent());
+    terminal.line("copies still to be made: " + report.missingReplicas());
+    terminal.line("divergent replicas: " + report.inconsistent());
     report.warnings().forEach(warning -> terminal.line("warning: " + warning));
     report.activities().forEach(terminal::line);
     for (HealthReport.Problem problem : report.problems()) {

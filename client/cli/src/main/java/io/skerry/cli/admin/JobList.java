@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.ClusterAdmin;
@@ -24,9 +24,9 @@ public final class JobList implements Callable<Integer> {
   @Option(names = "--json", description = "A JSON array.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public JobList(Shell shell) {
+  public JobList(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -26,9 +26,9 @@ public final class JobPause implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "TIME", description = "Like 30m or 8h, at most 7d.")
   private String time = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public JobPause(Shell shell) {
+  public JobPause(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -17,9 +17,9 @@ public final class JobResume implements Callable<Integer> {
   @Parameters(paramLabel = "JOB", description = "As skerry job list names it.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public JobResume(Shell shell) {
+  public JobResume(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.UpgradeStatus;
@@ -27,9 +27,9 @@ public final class UpgradeCommand implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UpgradeCommand(Shell shell) {
+  public UpgradeCommand(CommandContext shell) {
     this.shell = shell;
   }
 

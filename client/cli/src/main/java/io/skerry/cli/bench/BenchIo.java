@@ -1,8 +1,8 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.bench.ContentOptions.Turn;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
@@ -34,10 +34,10 @@ public final class BenchIo implements Callable<Integer> {
   private static final int MIB = 1 << 20;
   private static final int SIZE = 1024;
   private static final int SIZE_MAX_MIB = 1 << 20;
-  private static final int FILES_MAX = 10_000;
+  private static final int MAX_FILES = 10_000;
   private static final int WARM_UP_MIB = 64;
-  private static final int PIECES = MIB / Pattern.STEP;
-  private static final double SECONDS_MAX = 3600;
+  private static final int PIECES = MIB / DataPattern.STEP;
+  private static final double MAX_SECONDS = 3600;
   private static final int[] STREAMS = {1, 4};
   private static final int[] READERS = {1, 16};
   private static final int[] RANDOM_BYTES = {4096, 131_072};
@@ -68,20 +68,20 @@ public final class BenchIo implements Callable<Integer> {
 
   @Mixin private final ContentOptions content = new ContentOptions();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BenchIo(Shell shell) {
+  public BenchIo(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (size < 1 || size > SIZE_MAX_MIB) {
-      throw Failure.usage("--size must be between 1 and " + SIZE_MAX_MIB);
+      throw CommandException.usage("--size must be between 1 and " + SIZE_MAX_MIB);
     }
-    if (open < 1 || open > FILES_MAX || (random && open != 1)) {
-      throw Failure.usage(
-          "--files must be between 1 and " + FILES_MAX + ", and is not for --random");
+    if (open < 1 || open > MAX_FILES || (random && open != 1)) {
+      throw CommandException.usage(
+          "--files must be between 1 and " + MAX_FILES + ", and is not for --random");
     }
     content.check();
     int[] counts = options.threadCounts(random ? READERS : STREAMS);
@@ -94,7 +94,7 @@ public final class BenchIo implements Callable<Integer> {
   }
 
   private void streams(BenchRun run, Turn turn) throws IOException, InterruptedException {
-    Phase.Limits once = new Phase.Limits(turn.threads(), SECONDS_MAX, 1);
+    Phase.Limits once = new Phase.Limits(turn.threads(), MAX_SECONDS, 1);
     int each = Math.max(1, size(turn) / turn.threads() / open);
     long bytes = (long) each * open * MIB;
     turn.beforeWriting();
@@ -121,19 +121,19 @@ public final class BenchIo implements Callable<Integer> {
 
   private List<String> paths(BenchRun run, Turn turn, int thread) {
     return IntStream.range(0, open)
-        .mapToObj(i -> run.at(turn.folder() + "/stream" + (thread * open + i)))
+        .mapToObj(i -> run.at(turn.dir() + "/stream" + (thread * open + i)))
         .toList();
   }
 
   private void write(BenchRun run, List<String> paths, int mebibytes) throws IOException {
-    byte[] block = text ? Pattern.text(1, MIB) : Pattern.block(1, MIB);
+    byte[] block = text ? DataPattern.text(1, MIB) : DataPattern.block(1, MIB);
     List<FileWriter> writers = new ArrayList<>();
     try {
       for (String path : paths) {
         writers.add(run.files().create(path, CreateOptions.defaults().withAllReceipts()));
       }
       for (int i = 0; i < mebibytes; i++) {
-        Pattern.stamp(block, MIB, (long) i * PIECES);
+        DataPattern.stamp(block, MIB, (long) i * PIECES);
         for (FileWriter writer : writers) {
           long begin = System.nanoTime();
           writer.write(block, 0, MIB);
@@ -157,20 +157,20 @@ public final class BenchIo implements Callable<Integer> {
       for (int i = 0; i < mebibytes; i++) {
         long begin = System.nanoTime();
         if (in.readNBytes(block, 0, MIB) != MIB) {
-          throw Failure.of(path + ": ends after " + i + " MiB");
+          throw CommandException.of(path + ": ends after " + i + " MiB");
         }
         run.called(begin);
-        Pattern.check(block, MIB, (long) i * PIECES);
+        DataPattern.check(block, MIB, (long) i * PIECES);
       }
       if (in.read() >= 0) {
-        throw Failure.of(path + ": goes on after " + mebibytes + " MiB");
+        throw CommandException.of(path + ": goes on after " + mebibytes + " MiB");
       }
     }
   }
 
   private void scattered(BenchRun run, Turn turn) throws IOException, InterruptedException {
     int threads = turn.threads();
-    String path = run.at(turn.folder() + "/random");
+    String path = run.at(turn.dir() + "/random");
     write(run, List.of(path), size(turn));
     turn.beforeWriting(); // nor do these reads pay for that write
     for (int bytes : RANDOM_BYTES) {
@@ -192,7 +192,7 @@ public final class BenchIo implements Callable<Integer> {
             if (readers.get(t).read(position, buffers[t], 0, bytes) != bytes) {
               throw new EOFException(path + ": ends before byte " + (position + bytes));
             }
-            Pattern.check(buffers[t], bytes, position / Pattern.STEP);
+            DataPattern.check(buffers[t], bytes, position / DataPattern.STEP);
             return true;
           });
       for (FileReader reader : readers) {

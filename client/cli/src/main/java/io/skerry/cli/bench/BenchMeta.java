@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -33,13 +33,13 @@ import picocli.CommandLine.Option;
 public final class BenchMeta implements Callable<Integer> {
   private static final int THREADS = 8;
   private static final int WARM_THREADS = 16;
-  private static final int WARM_SECONDS_MAX = 600;
-  private static final int OPERATIONS_MAX = 100_000;
-  private static final int FILES_MAX = 20_000;
+  private static final int MAX_WARM_SECONDS = 600;
+  private static final int MAX_OPERATIONS = 100_000;
+  private static final int MAX_FILES = 20_000;
   private static final int PREPARE_THREADS = 16;
   private static final double PREPARE_SECONDS = 600;
   private static final int BYTES = 4096;
-  private static final int CACHE_MEBIBYTES_MAX = 65_536;
+  private static final int MAX_CACHE_MEBIBYTES = 65_536;
   private static final int CACHED_FILES = 1_000;
 
   /// What has just been made is kept after a second of rest.
@@ -80,35 +80,36 @@ public final class BenchMeta implements Callable<Integer> {
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BenchMeta(Shell shell) {
+  public BenchMeta(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (warmUp < 0 || warmUp > WARM_SECONDS_MAX) {
-      throw Failure.usage("--warm-up must be between 0 and " + WARM_SECONDS_MAX);
+    if (warmUp < 0 || warmUp > MAX_WARM_SECONDS) {
+      throw CommandException.usage("--warm-up must be between 0 and " + MAX_WARM_SECONDS);
     }
-    if (cacheMebibytes < 0 || cacheMebibytes > CACHE_MEBIBYTES_MAX) {
-      throw Failure.usage("--cache must be between 0 and " + CACHE_MEBIBYTES_MAX);
+    if (cacheMebibytes < 0 || cacheMebibytes > MAX_CACHE_MEBIBYTES) {
+      throw CommandException.usage("--cache must be between 0 and " + MAX_CACHE_MEBIBYTES);
     }
     if (large.isPresent() && fill.isPresent()) {
-      throw Failure.usage("--large and --fill exclude each other");
+      throw CommandException.usage("--large and --fill exclude each other");
     }
     if (entries < 0) {
-      throw Failure.usage("--list must not be negative");
+      throw CommandException.usage("--list must not be negative");
     }
     boolean more = delete || hot || entries > 0 || cacheMebibytes > 0;
     if (more && (large.isPresent() || fill.isPresent())) {
-      throw Failure.usage("--large and --fill are not for --delete, --hot, --list or --cache");
+      throw CommandException.usage(
+          "--large and --fill are not for --delete, --hot, --list or --cache");
     }
     if (large.isPresent()) {
-      return BenchRun.run(shell, options, new LargeDirectory(large.get()));
+      return BenchRun.run(shell, options, new LargeDirectoryBenchmark(large.get()));
     }
     if (fill.isPresent()) {
-      return BenchRun.run(shell, options, new Fill(fill.get()));
+      return BenchRun.run(shell, options, new NamespaceFiller(fill.get()));
     }
     int[] counts = options.threadCounts(THREADS);
     return BenchRun.run(shell, options, run -> phases(run, counts));
@@ -140,46 +141,46 @@ public final class BenchMeta implements Callable<Integer> {
   }
 
   /// Each thread looks again and again at the same files.
-  private void statCached(BenchRun run, String folder, int threads)
+  private void statCached(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
     int[] made = new int[threads];
     int each = Math.max(1, CACHED_FILES / threads);
     Arrays.fill(made, each);
-    files.makeDirectory(run.at(folder), 0755);
-    run.folders(folder + "/", threads);
+    files.makeDirectory(run.at(dir), 0755);
+    run.dirs(dir + "/", threads);
     run.phase(
         "stat_cached_prepare",
         new Phase.Limits(threads, PREPARE_SECONDS, each),
         0,
         (t, i) -> {
-          String path = run.at(folder + "/t" + t + "/f" + i);
+          String path = run.at(dir + "/t" + t + "/f" + i);
           files.create(path, CreateOptions.defaults()).close();
           return true;
         });
     try (Skerry keeping = run.keeping((long) cacheMebibytes << 20)) {
       Looking first = new Looking(run, "stat_cached_fill", keeping.files());
-      stat(first, folder, made, CACHE_FILL_SECONDS);
+      stat(first, dir, made, CACHE_FILL_SECONDS);
       Looking again = new Looking(run, "stat_cached", keeping.files());
-      stat(again, folder, made, options.seconds());
+      stat(again, dir, made, options.seconds());
     }
-    run.remove(folder);
+    run.remove(dir);
   }
 
   /// The four operations on names, in a folder for each thread.
-  private static void names(BenchRun run, String folder, int threads, double seconds)
+  private static void names(BenchRun run, String dir, int threads, double seconds)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
     int[] made = new int[threads];
-    files.makeDirectory(run.at(folder), 0755);
-    run.folders(folder + "/", threads);
-    Phase.Limits limits = new Phase.Limits(threads, seconds, Math.max(1, OPERATIONS_MAX / threads));
+    files.makeDirectory(run.at(dir), 0755);
+    run.dirs(dir + "/", threads);
+    Phase.Limits limits = new Phase.Limits(threads, seconds, Math.max(1, MAX_OPERATIONS / threads));
     run.phase(
         "mkdir",
         limits,
         0,
         (t, i) -> {
-          files.makeDirectory(run.at(folder + "/t" + t + "/d" + i), 0755);
+          files.makeDirectory(run.at(dir + "/t" + t + "/d" + i), 0755);
           return true;
         });
     run.phase(
@@ -187,37 +188,37 @@ public final class BenchMeta implements Callable<Integer> {
         limits,
         0,
         (t, i) -> {
-          files.create(run.at(folder + "/t" + t + "/f" + i), CreateOptions.defaults()).close();
+          files.create(run.at(dir + "/t" + t + "/f" + i), CreateOptions.defaults()).close();
           made[t] = i + 1;
           return true;
         });
-    stat(new Looking(run, "stat", files), folder, made, seconds);
+    stat(new Looking(run, "stat", files), dir, made, seconds);
     run.phase(
-        "rename", limits, 0, (t, i) -> i < made[t] && rename(files, run.at(folder + "/t" + t), i));
-    run.remove(folder);
+        "rename", limits, 0, (t, i) -> i < made[t] && rename(files, run.at(dir + "/t" + t), i));
+    run.remove(dir);
   }
 
   /// As `create_empty`, but in one folder for all.
-  private void together(BenchRun run, String folder, int threads)
+  private void together(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
-    files.makeDirectory(run.at(folder), 0755);
+    files.makeDirectory(run.at(dir), 0755);
     run.phase(
         "create_hot",
-        new Phase.Limits(threads, options.seconds(), Math.max(1, OPERATIONS_MAX / threads)),
+        new Phase.Limits(threads, options.seconds(), Math.max(1, MAX_OPERATIONS / threads)),
         0,
         (t, i) -> {
-          files.create(run.at(folder + "/t" + t + "f" + i), CreateOptions.defaults()).close();
+          files.create(run.at(dir + "/t" + t + "f" + i), CreateOptions.defaults()).close();
           return true;
         });
-    run.remove(folder);
+    run.remove(dir);
   }
 
   /// Which client looks, and what that is called.
   private record Looking(BenchRun run, String phase, FileSystem files) {}
 
   /// A random one of the files that each thread has made.
-  private static void stat(Looking looking, String folder, int[] made, double seconds)
+  private static void stat(Looking looking, String dir, int[] made, double seconds)
       throws IOException, InterruptedException {
     BenchRun run = looking.run();
     SplittableRandom[] random = new SplittableRandom[made.length];
@@ -230,31 +231,31 @@ public final class BenchMeta implements Callable<Integer> {
         0,
         (t, i) -> {
           int file = random[t].nextInt(Math.max(1, made[t]));
-          looking.files().stat(run.at(folder + "/t" + t + "/f" + file));
+          looking.files().stat(run.at(dir + "/t" + t + "/f" + file));
           return true;
         });
   }
 
-  private static boolean rename(FileSystem files, String folder, int count) throws IOException {
-    files.rename(folder + "/f" + count, folder + "/r" + count, false);
+  private static boolean rename(FileSystem files, String dir, int count) throws IOException {
+    files.rename(dir + "/f" + count, dir + "/r" + count, false);
     return true;
   }
 
-  private void deletes(BenchRun run, String folder, int threads)
+  private void deletes(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
     int[] made = new int[threads];
-    byte[] block = Pattern.block(3, BYTES);
-    files.makeDirectory(run.at(folder), 0755);
-    run.folders(folder + "/", threads);
+    byte[] block = DataPattern.block(3, BYTES);
+    files.makeDirectory(run.at(dir), 0755);
+    run.dirs(dir + "/", threads);
     Phase.Limits limits =
-        new Phase.Limits(threads, options.seconds(), Math.max(1, FILES_MAX / threads));
+        new Phase.Limits(threads, options.seconds(), Math.max(1, MAX_FILES / threads));
     run.phase(
         "delete_prepare",
         limits,
         BYTES,
         (t, i) -> {
-          String path = run.at(folder + "/t" + t + "/f" + i);
+          String path = run.at(dir + "/t" + t + "/f" + i);
           try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
             writer.write(block, 0, BYTES);
           }
@@ -269,10 +270,10 @@ public final class BenchMeta implements Callable<Integer> {
           if (i >= made[t]) {
             return false;
           }
-          files.delete(run.at(folder + "/t" + t + "/f" + i));
+          files.delete(run.at(dir + "/t" + t + "/f" + i));
           return true;
         });
-    run.remove(folder);
+    run.remove(dir);
   }
 
   private void list(BenchRun run, int[] counts) throws IOException, InterruptedException {
@@ -297,7 +298,7 @@ public final class BenchMeta implements Callable<Integer> {
           (t, i) -> {
             int found = count(files.list(run.at("list")).iterator());
             if (found != entries) {
-              throw Failure.of("listed " + found + " of " + entries);
+              throw CommandException.of("listed " + found + " of " + entries);
             }
             return true;
           });

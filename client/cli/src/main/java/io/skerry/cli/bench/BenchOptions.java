@@ -1,15 +1,15 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// The options that all benchmarks share.
 final class BenchOptions {
-  private static final int THREADS_MAX = 256;
-  private static final int SECONDS_MAX = 3600;
+  private static final int MAX_THREADS = 256;
+  private static final int MAX_SECONDS = 3600;
 
   @Option(
       names = "--threads",
@@ -37,15 +37,15 @@ final class BenchOptions {
   /// Fails on values out of range, before anything is connected.
   void check() {
     for (int count : threads) {
-      if (count < 1 || count > THREADS_MAX) {
-        throw Failure.usage("--threads must be between 1 and " + THREADS_MAX);
+      if (count < 1 || count > MAX_THREADS) {
+        throw CommandException.usage("--threads must be between 1 and " + MAX_THREADS);
       }
     }
-    if (seconds < 1 || seconds > SECONDS_MAX) {
-      throw Failure.usage("--seconds must be between 1 and " + SECONDS_MAX);
+    if (seconds < 1 || seconds > MAX_SECONDS) {
+      throw CommandException.usage("--seconds must be between 1 and " + MAX_SECONDS);
     }
     if (path().isRoot()) {
-      throw Failure.usage("--path must be a namespace or a directory in one");
+      throw CommandException.usage("--path must be a namespace or a directory in one");
     }
   }
 

@@ -1,11 +1,11 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
@@ -27,32 +27,32 @@ final class BenchRun {
   private static final double GIB = 1 << 30;
   private static final double MICROS = 1e6;
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final BenchOptions options;
   private final Skerry skerry;
-  private final String folder;
+  private final String dir;
   private final CpuClock clock;
   private final List<Object> phases = new ArrayList<>();
   private final AtomicLong longestCallNanos = new AtomicLong();
   private long errors;
-  private long debts;
+  private long missingReplicas;
   private boolean warming;
 
-  private BenchRun(Shell shell, BenchOptions options, Skerry skerry) {
+  private BenchRun(CommandContext shell, BenchOptions options, Skerry skerry) {
     this.shell = shell;
     this.options = options;
     this.skerry = skerry;
-    this.folder = options.path().child(".bench-" + ProcessHandle.current().pid()).path();
+    this.dir = options.path().child(".bench-" + ProcessHandle.current().pid()).path();
     this.clock = CpuClock.of(new Connections(shell).local(List.of(options.path())));
   }
 
-  static int run(Shell shell, BenchOptions options, Phases phases) throws IOException {
+  static int run(CommandContext shell, BenchOptions options, Phases phases) throws IOException {
     options.check();
     try (Skerry skerry = new Connections(shell).openForMeasuring(List.of(options.path()), 0)) {
       BenchRun run = new BenchRun(shell, options, skerry);
-      OrderlyEnd end = OrderlyEnd.open();
+      InterruptOnSignal end = InterruptOnSignal.open();
       try {
-        run.inFolder(phases);
+        run.inDir(phases);
       } finally {
         end.close();
       }
@@ -60,27 +60,27 @@ final class BenchRun {
     }
   }
 
-  private void inFolder(Phases measured) throws IOException {
-    files().makeDirectory(folder, 0755);
+  private void inDir(Phases measured) throws IOException {
+    files().makeDirectory(dir, 0755);
     try {
       measured.run(this);
-      noteDebts();
+      noteMissingReplicas();
       printEnd();
     } catch (InterruptedException e) {
-      throw Failure.of("interrupted");
+      throw CommandException.of("interrupted");
     } finally {
-      removeFolder();
+      removeDir();
     }
   }
 
   /// Does not throw, which would hide why the benchmark has ended.
-  private void removeFolder() {
+  private void removeDir() {
     boolean interrupted = Thread.interrupted(); // or the call would not be made
     try {
-      files().deleteTreeForGood(folder);
+      files().deleteTreeForGood(dir);
     } catch (IOException e) {
       errors++;
-      shell.terminal().error(folder + " is left behind: " + Reason.line(e));
+      shell.terminal().error(dir + " is left behind: " + FailureReason.line(e));
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -88,8 +88,8 @@ final class BenchRun {
   }
 
   /// While the files are there: their debts go with them.
-  private void noteDebts() throws IOException {
-    debts = Math.max(debts, skerry.cluster().health().debts());
+  private void noteMissingReplicas() throws IOException {
+    missingReplicas = Math.max(missingReplicas, skerry.cluster().health().missingReplicas());
   }
 
   FileSystem files() {
@@ -119,13 +119,13 @@ final class BenchRun {
 
   /// Path of something in the benchmark's folder.
   String at(String name) {
-    return folder + '/' + name;
+    return dir + '/' + name;
   }
 
   /// The same below a folder that is there.
   ///
   /// @param prefix empty, or a folder's name with a slash behind it
-  void folders(String prefix, int threads) throws IOException {
+  void dirs(String prefix, int threads) throws IOException {
     for (int i = 0; i < threads; i++) {
       files().makeDirectory(at(prefix + "t" + i), 0755);
     }
@@ -165,7 +165,7 @@ final class BenchRun {
       shell.terminal().error(what + ": " + measured.errors() + " errors: " + measured.failure());
     }
     if (!warming && bytes > 0) {
-      noteDebts();
+      noteMissingReplicas();
     }
     return measured;
   }
@@ -263,7 +263,7 @@ final class BenchRun {
     if (options.json()) {
       printJson();
     } else {
-      shell.terminal().line("debts: " + debts);
+      shell.terminal().line("debts: " + missingReplicas);
     }
   }
 
@@ -281,6 +281,13 @@ final class BenchRun {
         .line(
             Json.text(
                 Json.object(
-                    "command", command, "machine", machine, "phases", phases, "debts", debts)));
+                    "command",
+                    command,
+                    "machine",
+                    machine,
+                    "phases",
+                    phases,
+                    "debts",
+                    missingReplicas)));
   }
 }

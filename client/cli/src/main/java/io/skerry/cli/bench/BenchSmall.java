@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
     })
 public final class BenchSmall implements Callable<Integer> {
   private static final int[] THREADS = {1, 8, 32};
-  private static final int FILES_MAX = 20_000;
+  private static final int MAX_FILES = 20_000;
   private static final int BYTES = 4096;
-  private static final int BYTES_MAX = 1 << 30;
+  private static final int MAX_BYTES = 1 << 30;
   private static final int BUFFER_BYTES = 1 << 20;
 
   @Option(names = "--bytes", paramLabel = "N", description = "Size of each file (default: 4096).")
@@ -38,16 +38,16 @@ public final class BenchSmall implements Callable<Integer> {
 
   @Mixin private final ContentOptions content = new ContentOptions();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BenchSmall(Shell shell) {
+  public BenchSmall(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (bytes < 1 || bytes > BYTES_MAX) {
-      throw Failure.usage("--bytes must be between 1 and " + BYTES_MAX);
+    if (bytes < 1 || bytes > MAX_BYTES) {
+      throw CommandException.usage("--bytes must be between 1 and " + MAX_BYTES);
     }
     content.check();
     int[] counts = options.threadCounts(THREADS);
@@ -57,20 +57,20 @@ public final class BenchSmall implements Callable<Integer> {
   private void phases(BenchRun run, ContentOptions.Turn turn)
       throws IOException, InterruptedException {
     int threads = turn.threads();
-    String folder = turn.folder() + "/t";
+    String dir = turn.dir() + "/t";
     int[] made = new int[threads];
-    run.folders(turn.folder() + "/", threads);
+    run.dirs(turn.dir() + "/", threads);
     Phase.Limits limits =
-        new Phase.Limits(threads, turn.seconds(), Math.max(1, FILES_MAX / threads));
+        new Phase.Limits(threads, turn.seconds(), Math.max(1, MAX_FILES / threads));
     byte[][] buffers = new byte[threads][];
-    Arrays.setAll(buffers, t -> Pattern.block(t, Math.min(bytes, BUFFER_BYTES)));
+    Arrays.setAll(buffers, t -> DataPattern.block(t, Math.min(bytes, BUFFER_BYTES)));
     turn.beforeWriting();
     run.phase(
         "small_create" + size(),
         limits,
         bytes,
         (t, i) -> {
-          create(run.files(), run.at(folder + t + "/f" + i), buffers[t], i);
+          create(run.files(), run.at(dir + t + "/f" + i), buffers[t], i);
           made[t] = i + 1;
           return true;
         });
@@ -79,7 +79,7 @@ public final class BenchSmall implements Callable<Integer> {
         "small_read" + size(),
         limits,
         bytes,
-        (t, i) -> i < made[t] && read(run.files(), run.at(folder + t + "/f" + i), buffers[t], i));
+        (t, i) -> i < made[t] && read(run.files(), run.at(dir + t + "/f" + i), buffers[t], i));
     run.phase(
         "small_delete",
         limits,
@@ -88,7 +88,7 @@ public final class BenchSmall implements Callable<Integer> {
           if (i >= made[t]) {
             return false;
           }
-          run.files().delete(run.at(folder + t + "/f" + i));
+          run.files().delete(run.at(dir + t + "/f" + i));
           return true;
         });
   }
@@ -99,14 +99,14 @@ public final class BenchSmall implements Callable<Integer> {
 
   /// Odd, and more than a file has pieces: files of a thread differ, even those of one byte.
   private static long firstPiece(int file) {
-    return (file + 1L) * (BYTES_MAX / Pattern.STEP + 1);
+    return (file + 1L) * (MAX_BYTES / DataPattern.STEP + 1);
   }
 
   private void create(FileSystem files, String path, byte[] buffer, int number) throws IOException {
     try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
       for (int at = 0; at < bytes; at += buffer.length) {
         int length = Math.min(buffer.length, bytes - at);
-        Pattern.stamp(buffer, length, firstPiece(number) + at / Pattern.STEP);
+        DataPattern.stamp(buffer, length, firstPiece(number) + at / DataPattern.STEP);
         writer.write(buffer, 0, length);
       }
     }
@@ -119,12 +119,12 @@ public final class BenchSmall implements Callable<Integer> {
       for (int at = 0; at < bytes; at += buffer.length) {
         int length = Math.min(buffer.length, bytes - at);
         if (in.readNBytes(buffer, 0, length) != length) {
-          throw Failure.of(path + ": has fewer than " + bytes + " bytes");
+          throw CommandException.of(path + ": has fewer than " + bytes + " bytes");
         }
-        Pattern.check(buffer, length, firstPiece(number) + at / Pattern.STEP);
+        DataPattern.check(buffer, length, firstPiece(number) + at / DataPattern.STEP);
       }
       if (in.read() >= 0) {
-        throw Failure.of(path + ": has more than " + bytes + " bytes");
+        throw CommandException.of(path + ": has more than " + bytes + " bytes");
       }
       return true;
     }

@@ -1,6 +1,6 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
@@ -8,8 +8,8 @@ import picocli.CommandLine.Option;
 /// The options of the benchmarks that move contents, and the order in which they run: warming up,
 /// then each number of threads, as often as asked for.
 final class ContentOptions {
-  private static final int WARM_SECONDS_MAX = 600;
-  private static final int ROUNDS_MAX = 100;
+  private static final int MAX_WARM_SECONDS = 600;
+  private static final int MAX_ROUNDS = 100;
 
   /// A benchmark has about three phases; each gets its share of the time for warming up.
   private static final double WARM_PHASES = 3;
@@ -37,7 +37,7 @@ final class ContentOptions {
   ///
   /// @param seconds for a phase that ends by time
   /// @param counted false while warming up
-  record Turn(String folder, int threads, double seconds, boolean counted, boolean cold) {
+  record Turn(String dir, int threads, double seconds, boolean counted, boolean cold) {
     /// A phase that writes finds a disk with nothing left to do.
     void beforeWriting() throws IOException, InterruptedException {
       if (counted) {
@@ -55,11 +55,11 @@ final class ContentOptions {
 
   /// Fails on values out of range, before anything is connected.
   void check() {
-    if (warmUp < 0 || warmUp > WARM_SECONDS_MAX) {
-      throw Failure.usage("--warm-up must be between 0 and " + WARM_SECONDS_MAX);
+    if (warmUp < 0 || warmUp > MAX_WARM_SECONDS) {
+      throw CommandException.usage("--warm-up must be between 0 and " + MAX_WARM_SECONDS);
     }
-    if (rounds < 1 || rounds > ROUNDS_MAX) {
-      throw Failure.usage("--rounds must be between 1 and " + ROUNDS_MAX);
+    if (rounds < 1 || rounds > MAX_ROUNDS) {
+      throw CommandException.usage("--rounds must be between 1 and " + MAX_ROUNDS);
     }
     if (cold) {
       PageCache.checkDroppable();
@@ -73,8 +73,8 @@ final class ContentOptions {
     }
     for (int round = 1; round <= rounds; round++) {
       for (int threads : counts) {
-        String folder = "r" + round + '-' + threads;
-        turn(run, new Turn(folder, threads, run.options().seconds(), true, cold), work);
+        String dir = "r" + round + '-' + threads;
+        turn(run, new Turn(dir, threads, run.options().seconds(), true, cold), work);
       }
     }
   }
@@ -88,8 +88,8 @@ final class ContentOptions {
 
   private static void turn(BenchRun run, Turn turn, Work work)
       throws IOException, InterruptedException {
-    run.files().makeDirectory(run.at(turn.folder()), 0755);
+    run.files().makeDirectory(run.at(turn.dir()), 0755);
     work.run(run, turn);
-    run.remove(turn.folder());
+    run.remove(turn.dir());
   }
 }

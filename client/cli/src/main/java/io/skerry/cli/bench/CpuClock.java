@@ -1,6 +1,6 @@
 package io.skerry.cli.bench;
 
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.PidFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,11 +16,11 @@ record CpuClock(List<Long> servers) {
   private static final int SYSTEM = 12;
 
   /// @param local the cluster that is measured, if it is the local one
-  static CpuClock of(Optional<LocalFile> local) {
+  static CpuClock of(Optional<LocalClusterFile> local) {
     List<Long> pids = new ArrayList<>();
     if (local.isPresent()) {
-      PidFile.standalone(local.get().folder()).pid().ifPresent(pids::add);
-      try (var nodes = Files.newDirectoryStream(local.get().folder().resolve("nodes"))) {
+      PidFile.standalone(local.get().dir()).pid().ifPresent(pids::add);
+      try (var nodes = Files.newDirectoryStream(local.get().dir().resolve("nodes"))) {
         for (Path node : nodes) {
           PidFile.in(node).pid().ifPresent(pids::add);
         }

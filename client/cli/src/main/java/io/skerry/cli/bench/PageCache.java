@@ -1,6 +1,6 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,8 @@ final class PageCache {
 
   static void checkDroppable() {
     if (!Files.isWritable(SWITCH)) {
-      throw Failure.of("--cold empties the page cache through " + SWITCH + ": run it as root");
+      throw CommandException.of(
+          "--cold empties the page cache through " + SWITCH + ": run it as root");
     }
   }
 
@@ -24,7 +25,7 @@ final class PageCache {
     Process sync = new ProcessBuilder("sync").start();
     if (!sync.waitFor(SYNC_SECONDS, TimeUnit.SECONDS)) {
       sync.destroy();
-      throw Failure.of("sync did not end within " + SYNC_SECONDS + " s");
+      throw CommandException.of("sync did not end within " + SYNC_SECONDS + " s");
     }
   }
 

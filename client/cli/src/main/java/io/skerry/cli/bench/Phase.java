@@ -1,6 +1,6 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /// One operation repeated by some threads for some time, timed one by one.
 final class Phase {
-  private static final int FAILURES_IN_A_ROW_MAX = 20;
-  private static final int SAMPLES_MAX = 1 << 22;
+  private static final int MAX_FAILURES_IN_A_ROW = 20;
+  private static final int MAX_SAMPLES = 1 << 22;
 
   /// The operation; answers false when this thread has nothing left to do.
   interface Operation {
@@ -19,7 +19,7 @@ final class Phase {
   }
 
   /// How long a phase may run and how often each thread may repeat.
-  record Limits(int threads, double seconds, int countMax) {}
+  record Limits(int threads, double seconds, int maxCount) {}
 
   /// What came out.
   ///
@@ -31,7 +31,7 @@ final class Phase {
       int threads,
       double seconds,
       long operations,
-      Samples samples,
+      LatencySamples samples,
       long errors,
       String failure) {
     double rate() {
@@ -88,7 +88,7 @@ final class Phase {
         limits.threads(),
         seconds,
         operations.sum(),
-        new Samples(samples),
+        new LatencySamples(samples),
         errors.get(),
         failure);
   }
@@ -100,7 +100,7 @@ final class Phase {
     try {
       go.await();
       long end = System.nanoTime() + (long) (limits.seconds() * 1e9);
-      for (int i = 0; i < limits.countMax() && failedInARow < FAILURES_IN_A_ROW_MAX; i++) {
+      for (int i = 0; i < limits.maxCount() && failedInARow < MAX_FAILURES_IN_A_ROW; i++) {
         long before = System.nanoTime();
         if (before - end > 0 || stopped) {
           break;
@@ -111,7 +111,7 @@ final class Phase {
         }
         failedInARow = 0;
         operations.increment();
-        if (taken == samples.length && taken < SAMPLES_MAX) {
+        if (taken == samples.length && taken < MAX_SAMPLES) {
           samples = Arrays.copyOf(samples, taken * 2);
         }
         if (taken < samples.length) {
@@ -142,7 +142,7 @@ final class Phase {
 
   private void failed(Throwable cause) {
     if (errors.getAndIncrement() == 0) {
-      failure = Reason.line(cause);
+      failure = FailureReason.line(cause);
     }
   }
 

@@ -1,12 +1,12 @@
 package io.skerry.cli.config;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ContentCache;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
@@ -29,9 +29,9 @@ public final class Connections {
 
   private static final int CONNECT_MILLIS = 2_000;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public Connections(Shell shell) {
+  public Connections(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -47,9 +47,9 @@ public final class Connections {
   }
 
   /// The local cluster, if that is the one which these paths mean.
-  public Optional<LocalFile> local(List<RemotePath> paths) {
+  public Optional<LocalClusterFile> local(List<RemotePath> paths) {
     List<String> servers = config(named(paths)).servers();
-    return LocalFile.of(shell.surroundings())
+    return LocalClusterFile.of(shell.surroundings())
         .filter(Connections::running)
         .filter(local -> !Collections.disjoint(servers, local.profile().servers()));
   }
@@ -67,7 +67,7 @@ public final class Connections {
       }
       return skerry;
     } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage())); // the directory for contents
+      throw CommandException.usage(String.valueOf(e.getMessage())); // the directory for contents
     }
   }
 
@@ -100,7 +100,7 @@ public final class Connections {
   private Optional<String> named(List<RemotePath> paths) {
     List<String> names = paths.stream().flatMap(p -> p.cluster().stream()).distinct().toList();
     if (names.size() > 1) {
-      throw Failure.usage("one command works in one cluster: " + String.join(", ", names));
+      throw CommandException.usage("one command works in one cluster: " + String.join(", ", names));
     }
     Optional<String> named = names.stream().findFirst();
     if (named.isPresent() && paths.stream().anyMatch(path -> path.cluster().isEmpty())) {
@@ -119,7 +119,7 @@ public final class Connections {
       same = true; // they could mean no other
     }
     if (!same) {
-      throw Failure.usage(
+      throw CommandException.usage(
           "one command works in one cluster: paths that are no URIs do not mean " + named);
     }
   }
@@ -136,24 +136,25 @@ public final class Connections {
     if (directory.isPresent()) {
       return inDirectory(directory.get());
     }
-    Optional<LocalFile> local = LocalFile.of(shell.surroundings()).filter(Connections::running);
-    Optional<LocalFile> foreign =
-        local.isPresent() ? Optional.empty() : LocalFile.foreign(shell.surroundings());
+    Optional<LocalClusterFile> local =
+        LocalClusterFile.of(shell.surroundings()).filter(Connections::running);
+    Optional<LocalClusterFile> foreign =
+        local.isPresent() ? Optional.empty() : LocalClusterFile.foreign(shell.surroundings());
     if (foreign.filter(Connections::running).isPresent()) {
-      throw Failure.of(
-          foreign.get().folder()
+      throw CommandException.of(
+          foreign.get().dir()
               + ": is somebody else's cluster; say which one you mean, by -C or by SKERRY_DIR");
     }
-    return local.map(LocalFile::profile).orElseGet(profiles::preset);
+    return local.map(LocalClusterFile::profile).orElseGet(profiles::preset);
   }
 
   /// An explicit directory never falls back to the default profile, which is another cluster.
   private Profile inDirectory(String directory) {
-    LocalFile local =
-        LocalFile.of(shell.surroundings())
-            .orElseThrow(() -> Failure.of("SKERRY_DIR: no cluster in " + directory));
+    LocalClusterFile local =
+        LocalClusterFile.of(shell.surroundings())
+            .orElseThrow(() -> CommandException.of("SKERRY_DIR: no cluster in " + directory));
     if (!running(local) && !reachable(local.profile())) {
-      throw Failure.of(
+      throw CommandException.of(
           "the cluster in %s is not running; start it with: %s dev start"
               .formatted(directory, shell.command()));
     }
@@ -178,11 +179,11 @@ public final class Connections {
   }
 
   /// Whether any server of a local cluster lives.
-  private static boolean running(LocalFile local) {
-    if (PidFile.standalone(local.folder()).alive()) {
+  private static boolean running(LocalClusterFile local) {
+    if (PidFile.standalone(local.dir()).alive()) {
       return true;
     }
-    try (var nodes = Files.newDirectoryStream(local.folder().resolve("nodes"))) {
+    try (var nodes = Files.newDirectoryStream(local.dir().resolve("nodes"))) {
       for (Path node : nodes) {
         if (PidFile.in(node).alive()) {
           return true;
@@ -205,7 +206,7 @@ public final class Connections {
     Optional<Integer> seconds = shell.globals().timeoutSeconds();
     if (seconds.isPresent()) {
       if (seconds.get() < 1) {
-        throw Failure.usage("--timeout must be at least 1");
+        throw CommandException.usage("--timeout must be at least 1");
       }
       config = config.withCallTimeout(Duration.ofSeconds(seconds.get()));
     }

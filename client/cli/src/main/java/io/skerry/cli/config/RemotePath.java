@@ -1,6 +1,6 @@
 package io.skerry.cli.config;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param directoryMeant whether it ended with a slash
 public record RemotePath(Optional<String> cluster, List<String> names, boolean directoryMeant) {
   private static final String SCHEME = "skerry://";
-  private static final int BYTES_MAX = 4096;
+  private static final int MAX_BYTES = 4096;
 
   public RemotePath {
     names = List.copyOf(names);
@@ -30,23 +30,25 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
       int slash = text.indexOf('/', SCHEME.length());
       String cluster = text.substring(SCHEME.length(), slash < 0 ? text.length() : slash);
       if (cluster.isEmpty()) {
-        throw Failure.usage(text + ": the URI names no cluster (skerry://CLUSTER/NAMESPACE/PATH)");
+        throw CommandException.usage(
+            text + ": the URI names no cluster (skerry://CLUSTER/NAMESPACE/PATH)");
       }
       return of(Optional.of(cluster), text, slash < 0 ? "/" : text.substring(slash));
     }
     if (text.matches("[A-Za-z][A-Za-z0-9+.-]*://.*")) {
       String scheme = text.substring(0, text.indexOf(':'));
-      throw Failure.usage(text + ": unknown scheme \"" + scheme + "\" (use skerry://)");
+      throw CommandException.usage(text + ": unknown scheme \"" + scheme + "\" (use skerry://)");
     }
     if (!text.startsWith("/")) {
-      throw Failure.usage(text + ": not a path in a cluster: write /NAMESPACE/PATH");
+      throw CommandException.usage(text + ": not a path in a cluster: write /NAMESPACE/PATH");
     }
     return of(Optional.empty(), text, text);
   }
 
   private static RemotePath of(Optional<String> cluster, String typed, String path) {
-    if (path.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
-      throw Failure.of(path.substring(0, 32) + "...: path longer than " + BYTES_MAX + " bytes");
+    if (path.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+      throw CommandException.of(
+          path.substring(0, 32) + "...: path longer than " + MAX_BYTES + " bytes");
     }
     List<String> names = List.of(path.split("/")).stream().filter(n -> !n.isEmpty()).toList();
     for (String name : names) {
@@ -57,14 +59,14 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
 
   private static void check(String typed, String name) {
     if (name.equals(".") || name.equals("..")) {
-      throw Failure.usage(typed + ": \"" + name + "\" is not allowed in a path");
+      throw CommandException.usage(typed + ": \"" + name + "\" is not allowed in a path");
     }
-    if (name.indexOf('\uFFFD') >= 0 && Arguments.malformed()) {
-      throw Failure.usage(typed + ": a name is not valid UTF-8");
+    if (name.indexOf('\uFFFD') >= 0 && RawArguments.malformed()) {
+      throw CommandException.usage(typed + ": a name is not valid UTF-8");
     }
     Optional<ErrorCode> problem = Name.problem(name);
     if (problem.isPresent()) {
-      throw Failure.of(typed + ": " + problem.get().text());
+      throw CommandException.of(typed + ": " + problem.get().text());
     }
   }
 

@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
@@ -30,9 +30,9 @@ public final class DevAdd implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevAdd(Shell shell) {
+  public DevAdd(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -41,7 +41,7 @@ public final class DevAdd implements Callable<Integer> {
     ServerRole wanted = ServerRole.of(role);
     LocalCluster cluster = directory.cluster(shell);
     if (cluster.processes(ServerRole.METADATA).stream().noneMatch(ServerProcess::alive)) {
-      throw Failure.of("the cluster does not run; start it with: skerry dev start");
+      throw CommandException.of("the cluster does not run; start it with: skerry dev start");
     }
     int count = cluster.processes(wanted).size();
     String site = shell.globals().site().orElse(LocalPlan.site(0));

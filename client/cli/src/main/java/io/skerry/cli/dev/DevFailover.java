@@ -2,10 +2,10 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.Deadline;
@@ -37,15 +37,15 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev failover", "  skerry dev failover --tries 5 --threads 16 --json"})
 public final class DevFailover implements Callable<Integer> {
-  private static final int TRIES_MAX = 1_000;
-  private static final int THREADS_MAX = 256;
+  private static final int MAX_TRIES = 1_000;
+  private static final int MAX_THREADS = 256;
   private static final int GROUP = 1;
 
   /// The load holds delegations, as a mount does; not of its directory, which never rests.
   private static final long CACHE_BYTES = 1 << 20;
 
   private static final long SUCCESSES_BETWEEN = 200;
-  private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
   private static final Duration RECOVERY = Duration.ofMinutes(2);
   private static final Duration ADMIN_CALL = Duration.ofSeconds(10);
 
@@ -71,23 +71,23 @@ public final class DevFailover implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevFailover(Shell shell) {
+  public DevFailover(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (tries < 1 || tries > TRIES_MAX || threads < 2 || threads > THREADS_MAX) {
-      throw Failure.usage(
+    if (tries < 1 || tries > MAX_TRIES || threads < 2 || threads > MAX_THREADS) {
+      throw CommandException.usage(
           "--tries must be between 1 and "
-              + TRIES_MAX
+              + MAX_TRIES
               + ", --threads between 2 and "
-              + THREADS_MAX);
+              + MAX_THREADS);
     }
     if (settleSeconds < 0) {
-      throw Failure.usage("--settle must not be negative");
+      throw CommandException.usage("--settle must not be negative");
     }
     LocalCluster cluster = directory.cluster(shell);
     cluster.requireSeparateProcesses(shell.command());
@@ -145,15 +145,15 @@ public final class DevFailover implements Callable<Integer> {
     load.changes().forgetPauses();
     long killed = System.nanoTime();
     if (!leader.signal(planned ? "TERM" : "KILL")) {
-      throw Failure.of(leader.node().name() + ", the leader, cannot be killed");
+      throw CommandException.of(leader.node().name() + ", the leader, cannot be killed");
     }
     // Until the signal arrives the old leader answers.
-    new Deadline(OUTAGE_MAX, "the end of " + leader.node().name())
+    new Deadline(MAX_OUTAGE, "the end of " + leader.node().name())
         .await(() -> !leader.alive(), () -> {});
     long dead = System.nanoTime();
     load.reads().arm(dead);
     load.changes().arm(dead);
-    new Deadline(OUTAGE_MAX, "a read and a change after " + leader.node().name() + " died")
+    new Deadline(MAX_OUTAGE, "a read and a change after " + leader.node().name() + " died")
         .await(() -> load.reads().succeeded() && load.changes().succeeded(), () -> {});
     Outage outage =
         new Outage(

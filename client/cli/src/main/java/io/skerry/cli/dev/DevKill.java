@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.localcluster.Deadline;
@@ -37,9 +37,9 @@ public final class DevKill implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevKill(Shell shell) {
+  public DevKill(CommandContext shell) {
     this.shell = shell;
   }
 

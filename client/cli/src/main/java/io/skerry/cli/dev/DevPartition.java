@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.Relays;
@@ -46,9 +46,9 @@ public final class DevPartition implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevPartition(Shell shell) {
+  public DevPartition(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -59,14 +59,15 @@ public final class DevPartition implements Callable<Integer> {
       case "on" -> on(cluster);
       case "off" -> off(cluster);
       default ->
-          throw Failure.usage("dev partition: say on or off after the node, not \"" + state + '"');
+          throw CommandException.usage(
+              "dev partition: say on or off after the node, not \"" + state + '"');
     };
   }
 
   private int on(LocalCluster cluster) throws IOException {
     cluster.requireSeparateProcesses(shell.command());
     if (cluster.processes().stream().noneMatch(ServerProcess::alive)) {
-      throw Failure.of("the cluster does not run; start it with: skerry dev start");
+      throw CommandException.of("the cluster does not run; start it with: skerry dev start");
     }
     names(cluster); // a wrong name is refused before anything is restarted
     Relays relays = new Relays(cluster);
@@ -82,12 +83,12 @@ public final class DevPartition implements Callable<Integer> {
     Relays relays = new Relays(cluster);
     Set<String> cut = new TreeSet<>(relays.cutOff());
     if (cut.isEmpty()) {
-      throw Failure.of("no server is cut off");
+      throw CommandException.of("no server is cut off");
     }
     List<String> names = node.equals("all") ? List.copyOf(cut) : names(cluster);
     for (String name : names) {
       if (!cut.contains(name)) {
-        throw Failure.of(name + " is not cut off; cut off: " + String.join(", ", cut));
+        throw CommandException.of(name + " is not cut off; cut off: " + String.join(", ", cut));
       }
     }
     relays.change(now -> now.removeAll(names));

@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,9 +20,9 @@ public final class DevResume implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevResume(Shell shell) {
+  public DevResume(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout.Description;
@@ -48,9 +48,9 @@ public final class DevStart implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevStart(Shell shell) {
+  public DevStart(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -68,14 +68,12 @@ public final class DevStart implements Callable<Integer> {
       present.ifPresent(this::checkSame);
       new ClusterStart(cluster, new ShellLauncher(shell)).run(plan);
     }
-    Training.start(shell, cluster.layout().folder());
+    AotTrainingLauncher.start(shell, cluster.layout().dir());
     shell.terminal().line("");
     new StatusText(cluster).print(shell.terminal());
     shell.terminal().line("");
     if (directory.given().isPresent()) {
-      shell
-          .terminal()
-          .line("For the other commands: export SKERRY_DIR=" + cluster.layout().folder());
+      shell.terminal().line("For the other commands: export SKERRY_DIR=" + cluster.layout().dir());
     }
     shell
         .terminal()
@@ -97,7 +95,7 @@ public final class DevStart implements Callable<Integer> {
 
   private static void check(String option, Optional<Integer> asked, long present) {
     if (asked.isPresent() && asked.get() != present) {
-      throw Failure.of(
+      throw CommandException.of(
           String.format(
               "a cluster with %s %d is here already; start it without options, or remove it first"
                   + " with: skerry dev wipe",

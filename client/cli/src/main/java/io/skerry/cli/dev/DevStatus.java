@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.LocalCluster;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,9 +21,9 @@ public final class DevStatus implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevStatus(Shell shell) {
+  public DevStatus(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.Relays;
@@ -22,9 +22,9 @@ import picocli.CommandLine.Mixin;
 public final class DevStop implements Callable<Integer> {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevStop(Shell shell) {
+  public DevStop(CommandContext shell) {
     this.shell = shell;
   }
 

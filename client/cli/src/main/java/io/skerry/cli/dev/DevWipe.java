@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.Relays;
@@ -22,18 +22,18 @@ import picocli.CommandLine.Mixin;
 public final class DevWipe implements Callable<Integer> {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public DevWipe(Shell shell) {
+  public DevWipe(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     LocalCluster cluster = directory.cluster(shell);
-    Path folder = cluster.layout().folder();
-    if (!Files.isDirectory(folder)) {
-      shell.terminal().line("nothing is in " + folder);
+    Path dir = cluster.layout().dir();
+    if (!Files.isDirectory(dir)) {
+      shell.terminal().line("nothing is in " + dir);
       return ExitCode.DONE;
     }
     cluster.locked(
@@ -47,13 +47,13 @@ public final class DevWipe implements Callable<Integer> {
           cluster.layout().delete();
           standalone.deleteFiles();
         });
-    Files.deleteIfExists(folder.resolve("lock"));
-    try (var left = Files.newDirectoryStream(folder)) {
+    Files.deleteIfExists(dir.resolve("lock"));
+    try (var left = Files.newDirectoryStream(dir)) {
       if (!left.iterator().hasNext()) {
-        Files.delete(folder);
+        Files.delete(dir);
       }
     }
-    shell.terminal().line("wiped " + folder);
+    shell.terminal().line("wiped " + dir);
     return ExitCode.DONE;
   }
 }

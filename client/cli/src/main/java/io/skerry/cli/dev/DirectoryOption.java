@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
-import io.skerry.client.config.LocalFile;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout;
 import java.nio.file.Files;
@@ -19,7 +19,7 @@ public final class DirectoryOption {
       description = "Folder of the local cluster (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
-  LocalCluster cluster(Shell shell) {
+  LocalCluster cluster(CommandContext shell) {
     return cluster(shell, directory);
   }
 
@@ -28,22 +28,23 @@ public final class DirectoryOption {
   }
 
   /// The cluster that `--dir`, `SKERRY_DIR` or the current directory selects; it need not exist.
-  public static LocalCluster cluster(Shell shell, Optional<String> directory) {
-    Path folder =
+  public static LocalCluster cluster(CommandContext shell, Optional<String> directory) {
+    Path dir =
         directory
             .map(shell::local)
             .or(() -> shell.variable("SKERRY_DIR").map(shell::local))
-            .or(() -> LocalFile.of(shell.surroundings()).map(LocalFile::folder))
+            .or(() -> LocalClusterFile.of(shell.surroundings()).map(LocalClusterFile::dir))
             .orElseGet(() -> here(shell));
-    return new LocalCluster(new LocalLayout(folder));
+    return new LocalCluster(new LocalLayout(dir));
   }
 
-  private static Path here(Shell shell) {
-    Path folder = shell.directory().resolve(LocalFile.FOLDER);
-    if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
-        && !LocalFile.trusted(folder, shell.surroundings())) {
-      throw Failure.of(folder + ": is somebody else's; if you trust him, name it by SKERRY_DIR");
+  private static Path here(CommandContext shell) {
+    Path dir = shell.directory().resolve(LocalClusterFile.DIR);
+    if (Files.exists(dir, LinkOption.NOFOLLOW_LINKS)
+        && !LocalClusterFile.trusted(dir, shell.surroundings())) {
+      throw CommandException.of(
+          dir + ": is somebody else's; if you trust him, name it by SKERRY_DIR");
     }
-    return folder;
+    return dir;
   }
 }

@@ -71,11 +71,11 @@ final class FailoverLoad implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean ended;
 
-  /// @param folder exists and is empty
-  FailoverLoad(FileSystem files, String folder, int threadCount) {
+  /// @param dir exists and is empty
+  FailoverLoad(FileSystem files, String dir, int threadCount) {
     for (int i = 0; i < threadCount; i++) {
       boolean reader = i % 2 == 0;
-      Call call = reader ? () -> files.stat(folder) : makeOrRemove(files, folder + "/" + i);
+      Call call = reader ? () -> files.stat(dir) : makeOrRemove(files, dir + "/" + i);
       Kind kind = reader ? reads : changes;
       threads.add(Thread.ofPlatform().daemon().name("load-" + i).start(() -> loop(kind, call)));
     }

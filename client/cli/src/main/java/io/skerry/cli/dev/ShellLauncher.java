@@ -3,8 +3,8 @@ package io.skerry.cli.dev;
 import io.skerry.cli.setup.HugePages;
 import io.skerry.cli.setup.InitRun;
 import io.skerry.cli.setup.ServerJvm;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.localcluster.Launcher;
 import io.skerry.localcluster.LocalNode;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Launches the servers of the CLI's distribution and prints progress to the terminal.
-public record ShellLauncher(Shell shell) implements Launcher {
+public record ShellLauncher(CommandContext shell) implements Launcher {
   /// Environment variable: the directory to which servers write start-up caches on exit.
   static final String RECORD = "SKERRY_RECORD";
 
@@ -35,7 +35,7 @@ public record ShellLauncher(Shell shell) implements Launcher {
         new ProcessBuilder(
             shell
                 .variable(RECORD)
-                .map(folder -> Path.of(folder, node.name() + ".aot"))
+                .map(dir -> Path.of(dir, node.name() + ".aot"))
                 .map(cache -> ServerJvm.recording(shell, node.role(), cache, arguments))
                 .orElseGet(() -> ServerJvm.command(shell, node.role(), arguments)));
     // The JVM suspends threads with SIGUSR2 by default, which JRaft uses for its dumps.

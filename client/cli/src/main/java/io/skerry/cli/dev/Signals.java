@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.ServerProcess;
@@ -20,7 +20,7 @@ final class Signals {
   /// @return the nodes that received the signal
   /// @throws Failure if a single node is selected and it is not running
   static List<ServerProcess> send(
-      Shell shell, LocalCluster cluster, String selector, String signal, String verb)
+      CommandContext shell, LocalCluster cluster, String selector, String signal, String verb)
       throws IOException {
     List<ServerProcess> all = cluster.processes();
     List<ServerProcess> signalled = new ArrayList<>();
@@ -34,9 +34,9 @@ final class Signals {
         signalled.addAll(sharing);
         shell.terminal().step(verb + ' ' + ClusterStart.names(sharing));
       } else if (process.alive()) {
-        throw Failure.of(process.node().name() + ": cannot be signalled by this user");
+        throw CommandException.of(process.node().name() + ": cannot be signalled by this user");
       } else if (!selector.equals("all")) {
-        throw Failure.of(process.node().name() + ": not running");
+        throw CommandException.of(process.node().name() + ": not running");
       }
     }
     if (signalled.isEmpty()) {

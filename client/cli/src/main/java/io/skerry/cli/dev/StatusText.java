@@ -61,7 +61,7 @@ public final class StatusText {
         "cluster",
         local.cluster(),
         "dir",
-        layout.folder(),
+        layout.dir(),
         "standalone",
         local.standalone(),
         "nodes",
@@ -88,7 +88,7 @@ public final class StatusText {
     LocalLayout layout = cluster.layout();
     Description local = layout.readOrFail();
     terminal.line(
-        local.cluster() + " in " + layout.folder() + (local.standalone() ? " (standalone)" : ""));
+        local.cluster() + " in " + layout.dir() + (local.standalone() ? " (standalone)" : ""));
     Table nodes = new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS");
     for (ServerProcess process : processes) {
       LocalNode node = process.node();

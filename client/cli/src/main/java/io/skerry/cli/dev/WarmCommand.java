@@ -1,10 +1,10 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.setup.ServerJvm;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.ClusterStop;
@@ -51,7 +51,7 @@ public final class WarmCommand implements Callable<Integer> {
   private static final Duration ASK = Duration.ofSeconds(10);
 
   /// Writing a cache takes a server some seconds, on a busy machine many.
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /// Runs one command line within this process.
   public interface Inside {
@@ -65,10 +65,10 @@ public final class WarmCommand implements Callable<Integer> {
       description = "Only run typical commands.")
   private Optional<String> practise = Optional.empty();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final Inside inside;
 
-  public WarmCommand(Shell shell, Inside inside) {
+  public WarmCommand(CommandContext shell, Inside inside) {
     this.shell = shell;
     this.inside = inside;
   }
@@ -76,25 +76,28 @@ public final class WarmCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (practise.isPresent()) {
-      return new Practice(inside, Path.of(practise.get())).run();
+      return new AotTrainingRun(inside, Path.of(practise.get())).run();
     }
     Path libraries = shell.distributionOrFail().resolve("lib");
     if (!Files.isWritable(libraries)) {
-      throw Failure.of(libraries + ": not writable; run this as the owner of the distribution");
+      throw CommandException.of(
+          libraries + ": not writable; run this as the owner of the distribution");
     }
     long begin = System.nanoTime();
     Path turn = libraries.resolve("warm.lock");
     if (Files.exists(turn) && !Files.isWritable(turn)) {
-      throw Failure.of(turn + ": is another user's; remove it if no skerry warm is at work");
+      throw CommandException.of(
+          turn + ": is another user's; remove it if no skerry warm is at work");
     }
     try (FileChannel lock =
         FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
-        throw Failure.of("another skerry warm is at work in " + libraries + "; wait for it");
+        throw CommandException.of(
+            "another skerry warm is at work in " + libraries + "; wait for it");
       }
-      WarmingFolder.clearAbandoned(libraries, shell.terminal());
-      try (WarmingFolder folder = WarmingFolder.in(libraries)) {
-        warm(folder);
+      AotTrainingDirectory.clearAbandoned(libraries, shell.terminal());
+      try (AotTrainingDirectory dir = AotTrainingDirectory.in(libraries)) {
+        warm(dir);
       }
     }
     shell
@@ -103,35 +106,35 @@ public final class WarmCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private void warm(WarmingFolder warming) throws IOException {
-    Path folder = warming.path();
-    Shell recording = shell.with(ShellLauncher.RECORD, folder.toString());
+  private void warm(AotTrainingDirectory warming) throws IOException {
+    Path dir = warming.path();
+    CommandContext recording = shell.with(ShellLauncher.RECORD, dir.toString());
     LocalCluster cluster = new LocalCluster(warming.layout());
-    Files.createDirectories(cluster.layout().folder());
+    Files.createDirectories(cluster.layout().dir());
     String leader;
     try {
       new ClusterStart(cluster, new ShellLauncher(recording)).run(PLAN);
-      practise(folder, cluster);
+      practise(dir, cluster);
       leader = leader(cluster);
       endWithoutCache(cluster, leader);
     } finally {
       if (cluster.exists()) {
-        List<String> killed = ClusterStop.stop(cluster.processes(), PATIENCE);
+        List<String> killed = ClusterStop.stop(cluster.processes(), TIMEOUT);
         if (!killed.isEmpty()) {
           shell.terminal().error(String.join(" ", killed) + ": had to be killed");
         }
       }
     }
     if (Thread.currentThread().isInterrupted()) {
-      throw Failure.of("interrupted"); // servers may have been killed while they wrote
+      throw CommandException.of("interrupted"); // servers may have been killed while they wrote
     }
-    keep(folder.resolve(leader + ".aot"), ServerRole.METADATA);
-    keep(folder.resolve("s1.aot"), ServerRole.STORAGE);
-    keep(folder.resolve("w1.aot"), ServerRole.WORKER);
+    keep(dir.resolve(leader + ".aot"), ServerRole.METADATA);
+    keep(dir.resolve("s1.aot"), ServerRole.STORAGE);
+    keep(dir.resolve("w1.aot"), ServerRole.WORKER);
   }
 
-  private void practise(Path folder, LocalCluster cluster) throws IOException {
-    launch(cluster, Map.of(), "warm", "--practise", folder.toString());
+  private void practise(Path dir, LocalCluster cluster) throws IOException {
+    launch(cluster, Map.of(), "warm", "--practise", dir.toString());
     // Of the command line only what short commands need: a larger cache makes all of them slower.
     // Its launcher makes it, which knows how it is started.
     Files.deleteIfExists(shell.distributionOrFail().resolve("lib").resolve("cli.aot"));
@@ -147,22 +150,22 @@ public final class WarmCommand implements Callable<Integer> {
         new ProcessBuilder(command)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
-    builder.environment().put("SKERRY_DIR", cluster.layout().folder().toString());
+    builder.environment().put("SKERRY_DIR", cluster.layout().dir().toString());
     builder.environment().keySet().removeAll(List.of("SKERRY_CLUSTER", "SKERRY_AS"));
     builder.environment().putAll(variables);
     Process process = builder.start();
     try {
-      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw Failure.of(words[0] + ": took more than " + PATIENCE.toSeconds() + " s");
+        throw CommandException.of(words[0] + ": took more than " + TIMEOUT.toSeconds() + " s");
       }
       if (process.exitValue() != ExitCode.DONE) {
-        throw Failure.of(words[0] + ": failed on the cluster that caches are made with");
+        throw CommandException.of(words[0] + ": failed on the cluster that caches are made with");
       }
     } catch (InterruptedException e) {
       process.destroy();
       Thread.currentThread().interrupt();
-      throw Failure.of("interrupted");
+      throw CommandException.of("interrupted");
     }
   }
 
@@ -188,7 +191,7 @@ public final class WarmCommand implements Callable<Integer> {
 
   private void keep(Path made, ServerRole role) throws IOException {
     if (!Files.exists(made)) {
-      throw Failure.of("the " + role.word() + " server has written no cache");
+      throw CommandException.of("the " + role.word() + " server has written no cache");
     }
     // Servers run as another user than the one who makes this.
     Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-r--r--"));

@@ -1,6 +1,6 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import java.util.ArrayList;
@@ -73,8 +73,8 @@ final class AclText {
         | (text.contains("x") ? 1 : 0);
   }
 
-  private static Failure bad(String item) {
-    return Failure.usage(
+  private static CommandException bad(String item) {
+    return CommandException.usage(
         "setfacl: \""
             + item
             + "\" is no entry: write user:NAME:rw-, group:NAME:r-x, mask::rw- or "

@@ -1,7 +1,7 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
@@ -23,15 +23,15 @@ public final class CatCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public CatCommand(Shell shell) {
+  public CatCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    return EachPath.run(shell, paths, this::write);
+    return ForEachPath.run(shell, paths, this::write);
   }
 
   private void write(FileSystem files, RemotePath path) throws IOException {

@@ -1,10 +1,10 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,10 +35,10 @@ public final class ChangeModeCommand implements Callable<Integer> {
   @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final EachPath each;
+  private final ForEachPath each;
 
-  public ChangeModeCommand(Shell shell) {
-    this.each = new EachPath(shell);
+  public ChangeModeCommand(CommandContext shell) {
+    this.each = new ForEachPath(shell);
   }
 
   @Override
@@ -48,7 +48,7 @@ public final class ChangeModeCommand implements Callable<Integer> {
   }
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
-    FileStatus start = files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW);
+    FileStatus start = files.stat(path.path(), recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW);
     TreeChange.Change one =
         (entry, status) -> {
           if (!status.isSymbolicLink()) {

@@ -1,10 +1,10 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -40,10 +40,10 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
   @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final EachPath each;
+  private final ForEachPath each;
 
-  public ChangeOwnerCommand(Shell shell) {
-    this.each = new EachPath(shell);
+  public ChangeOwnerCommand(CommandContext shell) {
+    this.each = new ForEachPath(shell);
   }
 
   @Override
@@ -52,7 +52,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
     Optional<String> user = part(colon < 0 ? owner : owner.substring(0, colon));
     Optional<String> group = part(colon < 0 ? "" : owner.substring(colon + 1));
     if (user.isEmpty() && group.isEmpty()) {
-      throw Failure.usage("chown: name an owner, a :group or both");
+      throw CommandException.usage("chown: name an owner, a :group or both");
     }
     return each.run(paths, (files, path) -> change(files, path, user, group));
   }
@@ -64,7 +64,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
   private void change(
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
-    Links links = keepLinks || recursive ? Links.KEEP : Links.FOLLOW;
+    LinkPolicy links = keepLinks || recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW;
     new TreeChange(each, files, (entry, _) -> files.setOwner(entry, user, group, links))
         .run(files.stat(path.path()), recursive);
   }

@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.parallel.InOrder;
+import io.skerry.cli.parallel.OrderedPrefetcher;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -41,13 +41,13 @@ public final class ChecksumCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
-  private final EachPath each;
+  private final CommandContext shell;
+  private final ForEachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public ChecksumCommand(Shell shell) {
+  public ChecksumCommand(CommandContext shell) {
     this.shell = shell;
-    this.each = new EachPath(shell);
+    this.each = new ForEachPath(shell);
   }
 
   @Override
@@ -71,18 +71,18 @@ public final class ChecksumCommand implements Callable<Integer> {
   }
 
   private void tree(FileSystem files, FileStatus start) throws IOException {
-    try (InOrder digests = new InOrder(FILES_AT_ONCE)) {
-      Tree.Visitor add =
+    try (OrderedPrefetcher digests = new OrderedPrefetcher(FILES_AT_ONCE)) {
+      TreeVisitor.Visitor add =
           (entry, depth) -> {
             if (entry.isRegular()) {
               digests.add(each.inTurn(() -> read(files, entry.path())));
             }
           };
-      new Tree(each, Integer.MAX_VALUE, add).read(files, start);
+      new TreeVisitor(each, Integer.MAX_VALUE, add).read(files, start);
     }
   }
 
-  private InOrder.Use read(FileSystem files, String path) throws IOException {
+  private OrderedPrefetcher.Use read(FileSystem files, String path) throws IOException {
     String digest = digest(files, path);
     return () -> tell(path, digest);
   }

@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -37,10 +37,10 @@ public final class DiskFreeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Namespaces (default: all).")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public DiskFreeCommand(Shell shell) {
+  public DiskFreeCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -57,7 +57,7 @@ public final class DiskFreeCommand implements Callable<Integer> {
             "Files",
             "Content",
             "Quota");
-    int exitCode = EachPath.run(shell, paths, (files, path) -> measure(files, path, table));
+    int exitCode = ForEachPath.run(shell, paths, (files, path) -> measure(files, path, table));
     if (json) {
       shell.terminal().line(Json.text(found));
     } else if (!found.isEmpty()) {
@@ -86,7 +86,7 @@ public final class DiskFreeCommand implements Callable<Integer> {
             "capacityBytes", space.capacityBytes(),
             "usedBytes", used,
             "freeBytes", space.freeBytes(),
-            "copies", space.copies(),
+            "copies", space.replicas(),
             "inodes", space.inodes(),
             "contentBytes", space.contentBytes(),
             "quotaBytes", space.quotaBytes(),
@@ -97,7 +97,7 @@ public final class DiskFreeCommand implements Callable<Integer> {
         size(used),
         size(space.freeBytes()),
         percent + "%",
-        space.copies(),
+        space.replicas(),
         space.inodes(),
         size(space.contentBytes()),
         space.quotaBytes() == 0 ? "-" : size(space.quotaBytes()));

@@ -1,14 +1,14 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.TreeEntry;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
@@ -52,13 +52,13 @@ public final class DiskUsageCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
-  private final EachPath each;
+  private final CommandContext shell;
+  private final ForEachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public DiskUsageCommand(Shell shell) {
+  public DiskUsageCommand(CommandContext shell) {
     this.shell = shell;
-    this.each = new EachPath(shell);
+    this.each = new ForEachPath(shell);
   }
 
   /// What a tree holds.
@@ -79,10 +79,10 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   private void measure(FileSystem files, RemotePath path) throws IOException {
     if (summary && !path.isRoot()) {
-      TreeUsage sum = files.usage(path.path(), Links.KEEP);
+      TreeUsage sum = files.usage(path.path(), LinkPolicy.KEEP);
       print(path.path(), new Usage(sum.bytes(), sum.files()));
       if (sum.closed() > 0) {
-        throw Failure.of(
+        throw CommandException.of(
             path + ": not counted: directories that you may not read (" + sum.closed() + ")");
       }
       return;
@@ -115,7 +115,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
     try {
       return usage(directory.status(), directory.entries());
     } catch (UncheckedIOException e) {
-      each.failed(Reason.cause(e));
+      each.failed(FailureReason.cause(e));
     } catch (IOException e) {
       each.failed(e);
     }

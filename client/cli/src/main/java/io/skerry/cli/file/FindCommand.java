@@ -1,10 +1,10 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
@@ -45,10 +45,10 @@ public final class FindCommand implements Callable<Integer> {
   private Optional<String> size = Optional.empty();
 
   @Option(names = "-maxdepth", paramLabel = "N", description = "Levels below PATH at most.")
-  private int depthMax = Integer.MAX_VALUE;
+  private int maxDepth = Integer.MAX_VALUE;
 
   @Option(names = "-mindepth", paramLabel = "N", description = "Levels below PATH at least.")
-  private int depthMin;
+  private int minDepth;
 
   @Option(names = "-print0", description = "NUL after each path instead of a line end.")
   private boolean nul;
@@ -59,12 +59,12 @@ public final class FindCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where to start.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
-  private final EachPath each;
+  private final CommandContext shell;
+  private final ForEachPath each;
 
-  public FindCommand(Shell shell) {
+  public FindCommand(CommandContext shell) {
     this.shell = shell;
-    this.each = new EachPath(shell);
+    this.each = new ForEachPath(shell);
   }
 
   @Override
@@ -84,9 +84,9 @@ public final class FindCommand implements Callable<Integer> {
       Predicate<FileStatus> wanted,
       List<Map<String, Object>> found)
       throws IOException {
-    Tree.Visitor print =
+    TreeVisitor.Visitor print =
         (status, depth) -> {
-          if (depth < depthMin || !wanted.test(status)) {
+          if (depth < minDepth || !wanted.test(status)) {
             return;
           }
           if (json) {
@@ -98,7 +98,7 @@ public final class FindCommand implements Callable<Integer> {
                 .print(shell.terminal().shown(status.path()) + (nul ? '\0' : '\n'));
           }
         };
-    new Tree(each, depthMax, print).read(files, files.stat(path.path()));
+    new TreeVisitor(each, maxDepth, print).read(files, files.stat(path.path()));
   }
 
   private Predicate<FileStatus> byName() {
@@ -111,7 +111,7 @@ public final class FindCommand implements Callable<Integer> {
     try {
       matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
     } catch (IllegalArgumentException e) {
-      throw Failure.usage("find: bad pattern \"" + name.get() + '"');
+      throw CommandException.usage("find: bad pattern \"" + name.get() + '"');
     }
     return status -> matcher.matches(Path.of(status.name()));
   }
@@ -122,7 +122,8 @@ public final class FindCommand implements Callable<Integer> {
       case "f" -> FileStatus::isRegular;
       case "d" -> FileStatus::isDirectory;
       case "l" -> FileStatus::isSymbolicLink;
-      default -> throw Failure.usage("find: -type is one of f, d, l, not \"" + type.get() + '"');
+      default ->
+          throw CommandException.usage("find: -type is one of f, d, l, not \"" + type.get() + '"');
     };
   }
 

@@ -1,11 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,16 +29,16 @@ public final class GetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public GetAclCommand(Shell shell) {
+  public GetAclCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::show);
+    int exitCode = ForEachPath.run(shell, paths, this::show);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -46,7 +46,7 @@ public final class GetAclCommand implements Callable<Integer> {
   }
 
   private void show(FileSystem files, RemotePath path) throws IOException {
-    AccessLists lists = files.attributes().acl(path.path());
+    FileAcls lists = files.attributes().acl(path.path());
     if (json) {
       found.add(
           Json.object(

@@ -1,7 +1,7 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -42,15 +42,16 @@ public final class LinkCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "LINK", description = "Path of the link.")
   private String link = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public LinkCommand(Shell shell) {
+  public LinkCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    return EachPath.run(shell, List.of(link), symbolic ? List.of() : List.of(target), this::make);
+    return ForEachPath.run(
+        shell, List.of(link), symbolic ? List.of() : List.of(target), this::make);
   }
 
   private void make(FileSystem files, RemotePath path) throws IOException {

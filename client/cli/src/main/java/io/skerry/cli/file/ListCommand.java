@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.parallel.InOrder;
+import io.skerry.cli.parallel.OrderedPrefetcher;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
@@ -82,14 +82,14 @@ public final class ListCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "What to list (default: /).")
   private List<String> paths = List.of();
 
-  private final Shell shell;
-  private final EachPath each;
+  private final CommandContext shell;
+  private final ForEachPath each;
   private final List<Map<String, Object>> found = new ArrayList<>();
   private boolean first = true;
 
-  public ListCommand(Shell shell) {
+  public ListCommand(CommandContext shell) {
     this.shell = shell;
-    this.each = new EachPath(shell);
+    this.each = new ForEachPath(shell);
   }
 
   @Override
@@ -147,7 +147,7 @@ public final class ListCommand implements Callable<Integer> {
     order(visible);
     print(visible, visible.stream().map(FileStatus::name).toList());
     if (recursive) {
-      try (InOrder below = new InOrder(PAGES_AHEAD)) {
+      try (OrderedPrefetcher below = new OrderedPrefetcher(PAGES_AHEAD)) {
         for (FileStatus entry : visible.stream().filter(FileStatus::isDirectory).toList()) {
           below.add(each.inTurn(() -> begin(files, path.child(entry.name()))));
         }
@@ -155,7 +155,7 @@ public final class ListCommand implements Callable<Integer> {
     }
   }
 
-  private InOrder.Use begin(FileSystem files, RemotePath path) throws IOException {
+  private OrderedPrefetcher.Use begin(FileSystem files, RemotePath path) throws IOException {
     DirectoryListing listing = files.list(path.path());
     return () -> directory(files, path, listing.toList());
   }

@@ -1,8 +1,8 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.List;
@@ -36,9 +36,9 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to make.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public MakeDirectoryCommand(Shell shell) {
+  public MakeDirectoryCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -47,7 +47,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
     // Without a wish the process's usual umask applies, and gives way to a default ACL.
     int umask = mode.isPresent() ? 0 : UMASK;
     int wanted = mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE | UMASK);
-    return EachPath.run(shell, paths, (files, path) -> make(files, path, wanted, umask));
+    return ForEachPath.run(shell, paths, (files, path) -> make(files, path, wanted, umask));
   }
 
   private void make(FileSystem files, RemotePath path, int wanted, int umask) throws IOException {
@@ -56,7 +56,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
         files.stat(path.path());
         return;
       }
-      throw Failure.of(path + ": make namespaces with: skerry namespace create NAME");
+      throw CommandException.of(path + ": make namespaces with: skerry namespace create NAME");
     }
     if (parents) {
       files.makeDirectories(path.path(), wanted & ~umask);

@@ -1,6 +1,6 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -39,7 +39,8 @@ final class ModeChange {
     for (String clause : text.split(",", -1)) {
       Matcher matcher = CLAUSE.matcher(clause);
       if (!matcher.matches()) {
-        throw Failure.usage("invalid mode: \"" + text + "\" (use for example 640 or u+x,go-w)");
+        throw CommandException.usage(
+            "invalid mode: \"" + text + "\" (use for example 640 or u+x,go-w)");
       }
       boolean nobodyNamed = matcher.group(1).isEmpty();
       int who = nobodyNamed ? ALL : who(matcher.group(1));

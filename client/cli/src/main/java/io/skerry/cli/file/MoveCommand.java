@@ -1,11 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -52,32 +52,32 @@ public final class MoveCommand implements Callable<Integer> {
       description = "The last is the target.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public MoveCommand(Shell shell) {
+  public MoveCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     if (force && noClobber) {
-      throw Failure.usage("mv: -f and -n exclude each other");
+      throw CommandException.usage("mv: -f and -n exclude each other");
     }
     if (exchange && (noClobber || paths.size() != 2)) {
-      throw Failure.usage("mv: --exchange takes two paths, and no -n");
+      throw CommandException.usage("mv: --exchange takes two paths, and no -n");
     }
     RemotePath target = RemotePath.parse(paths.getLast());
     List<String> sources = new ArrayList<>(paths.subList(0, paths.size() - 1));
     if (exact && sources.size() > 1) {
-      throw Failure.usage("mv: -T takes one source");
+      throw CommandException.usage("mv: -T takes one source");
     }
-    return EachPath.run(
+    return ForEachPath.run(
         shell, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
   }
 
   private void move(FileSystem files, RemotePath source, RemotePath target) throws IOException {
     if (source.names().size() < 2) {
-      throw Failure.of(source + ": a namespace cannot be moved");
+      throw CommandException.of(source + ": a namespace cannot be moved");
     }
     boolean into = !exact && !exchange && isDirectory(files, target);
     boolean mustBeDirectory =
@@ -87,11 +87,11 @@ public final class MoveCommand implements Callable<Integer> {
     }
     RemotePath destination = into ? target.child(source.name()) : target;
     if (!destination.names().getFirst().equals(source.names().getFirst())) {
-      throw Failure.of(
+      throw CommandException.of(
           source + ": moving to another namespace is a copy; use: skerry cp -r, then skerry rm -r");
     }
     if (destination.path().equals(source.path())) {
-      throw Failure.of(source + " and " + destination + " are the same file");
+      throw CommandException.of(source + " and " + destination + " are the same file");
     }
     if (exchange) {
       files.exchange(source.path(), destination.path());
@@ -102,7 +102,7 @@ public final class MoveCommand implements Callable<Integer> {
 
   private static boolean isDirectory(FileSystem files, RemotePath path) throws IOException {
     try {
-      FileStatus status = files.stat(path.path(), Links.FOLLOW);
+      FileStatus status = files.stat(path.path(), LinkPolicy.FOLLOW);
       return status.isDirectory();
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {

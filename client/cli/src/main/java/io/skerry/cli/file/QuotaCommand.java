@@ -1,11 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.admin.DirectoryQuotaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,16 +49,16 @@ public final class QuotaCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories, or what is in them.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public QuotaCommand(Shell shell) {
+  public QuotaCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::one);
+    int exitCode = ForEachPath.run(shell, paths, this::one);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -79,7 +79,7 @@ public final class QuotaCommand implements Callable<Integer> {
   }
 
   private void limit(FileSystem files, String directory) throws IOException {
-    long inode = files.stat(directory, Links.FOLLOW).inode();
+    long inode = files.stat(directory, LinkPolicy.FOLLOW).inode();
     Optional<DirectoryQuotaStatus> own =
         files.quotas().find(directory).filter(status -> status.inode() == inode);
     files

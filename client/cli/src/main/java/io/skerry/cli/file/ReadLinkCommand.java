@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,16 +27,16 @@ public final class ReadLinkCommand implements Callable<Integer> {
   @Parameters(paramLabel = "LINK", arity = "1..*", description = "Symbolic links.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<Map<String, Object>> found = new ArrayList<>();
 
-  public ReadLinkCommand(Shell shell) {
+  public ReadLinkCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::print);
+    int exitCode = ForEachPath.run(shell, paths, this::print);
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -48,7 +48,7 @@ public final class ReadLinkCommand implements Callable<Integer> {
         files
             .stat(path.path())
             .linkTarget()
-            .orElseThrow(() -> Failure.of(path + ": not a symbolic link"));
+            .orElseThrow(() -> CommandException.of(path + ": not a symbolic link"));
     if (json) {
       found.add(Json.object("path", path.path(), "target", target));
     } else {

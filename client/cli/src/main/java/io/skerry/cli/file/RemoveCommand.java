@@ -1,8 +1,8 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
@@ -49,23 +49,24 @@ public final class RemoveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "What to remove.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public RemoveCommand(Shell shell) {
+  public RemoveCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     if (emptyDirectories && forGood && !recursive) {
-      throw Failure.usage("rm: an empty directory goes past the trash only with -r");
+      throw CommandException.usage("rm: an empty directory goes past the trash only with -r");
     }
-    return EachPath.run(shell, paths, this::remove);
+    return ForEachPath.run(shell, paths, this::remove);
   }
 
   private void remove(FileSystem files, RemotePath path) throws IOException {
     if (path.names().size() < 2) {
-      throw Failure.of(path + ": refusing to remove a whole namespace; name what is in it");
+      throw CommandException.of(
+          path + ": refusing to remove a whole namespace; name what is in it");
     }
     try {
       FileStatus status = files.stat(path.path());

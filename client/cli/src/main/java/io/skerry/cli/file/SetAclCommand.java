@@ -1,11 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
-import io.skerry.client.AccessLists;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,16 +57,16 @@ public final class SetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final EachPath each;
+  private final ForEachPath each;
 
-  public SetAclCommand(Shell shell) {
-    this.each = new EachPath(shell);
+  public SetAclCommand(CommandContext shell) {
+    this.each = new ForEachPath(shell);
   }
 
   @Override
   public Integer call() {
     if (modify.isEmpty() && remove.isEmpty() && !removeAll && !removeDefault) {
-      throw Failure.usage("setfacl: say what to change: -m, -x, -b or -k");
+      throw CommandException.usage("setfacl: say what to change: -m, -x, -b or -k");
     }
     List<AclText.Wish> wanted = new ArrayList<>();
     modify.ifPresent(text -> wanted.addAll(AclText.parse(text, /* withRights= */ true)));
@@ -85,7 +85,7 @@ public final class SetAclCommand implements Callable<Integer> {
           }
         };
     new TreeChange(each, files, one)
-        .run(files.stat(path.path(), recursive ? Links.KEEP : Links.FOLLOW), recursive);
+        .run(files.stat(path.path(), recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW), recursive);
   }
 
   private record Wishes(List<AclText.Wish> wanted, List<AclText.Wish> unwanted) {
@@ -97,7 +97,7 @@ public final class SetAclCommand implements Callable<Integer> {
 
   private void change(FileSystem files, String path, boolean directory, Wishes wishes)
       throws IOException {
-    AccessLists lists = files.attributes().acl(path);
+    FileAcls lists = files.attributes().acl(path);
     if (removeAll || wishes.about(false)) {
       AclEdit edit = new AclEdit(lists.access(), removeAll);
       edit.apply(wishes.wanted(), wishes.unwanted(), /* byDefault= */ false);

@@ -1,12 +1,12 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,16 +49,16 @@ public final class StatCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public StatCommand(Shell shell) {
+  public StatCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = EachPath.run(shell, paths, (files, path) -> show(files, path, found));
+    int exitCode = ForEachPath.run(shell, paths, (files, path) -> show(files, path, found));
     if (json) {
       shell.terminal().line(Json.text(found));
     }
@@ -67,7 +67,7 @@ public final class StatCommand implements Callable<Integer> {
 
   private void show(FileSystem files, RemotePath path, List<Map<String, Object>> found)
       throws IOException {
-    FileStatus status = files.stat(path.path(), follow ? Links.FOLLOW : Links.KEEP);
+    FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.KEEP);
     if (json) {
       found.add(StatusText.json(status));
     } else if (format.isPresent()) {

@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
@@ -45,10 +45,10 @@ public final class TailCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private boolean first = true;
 
-  public TailCommand(Shell shell) {
+  public TailCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -56,7 +56,7 @@ public final class TailCommand implements Callable<Integer> {
   public Integer call() {
     long amount = amount(bytes.orElse(lines));
     boolean fromStart = bytes.orElse(lines).startsWith("+");
-    return EachPath.run(shell, paths, (files, path) -> write(files, path, amount, fromStart));
+    return ForEachPath.run(shell, paths, (files, path) -> write(files, path, amount, fromStart));
   }
 
   private static long amount(String text) {
@@ -128,7 +128,8 @@ public final class TailCommand implements Callable<Integer> {
     while (done < length) {
       int n = reader.read(position + done, block, done, length - done);
       if (n <= 0) {
-        throw Failure.of(reader.status().path() + ": ended early at byte " + (position + done));
+        throw CommandException.of(
+            reader.status().path() + ": ended early at byte " + (position + done));
       }
       done += n;
     }

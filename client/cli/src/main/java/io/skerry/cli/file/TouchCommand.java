@@ -1,11 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -59,16 +59,16 @@ public final class TouchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TouchCommand(Shell shell) {
+  public TouchCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     Optional<Instant> time = date.map(TouchCommand::time);
-    return EachPath.run(shell, paths, (files, path) -> touch(files, path, time));
+    return ForEachPath.run(shell, paths, (files, path) -> touch(files, path, time));
   }
 
   static Instant time(String text) {
@@ -82,7 +82,8 @@ public final class TouchCommand implements Callable<Integer> {
         default -> throw new DateTimeException(text);
       };
     } catch (DateTimeException e) {
-      throw Failure.usage("not a time: \"" + text + "\" (use for example 2026-01-31T12:00:00Z)");
+      throw CommandException.usage(
+          "not a time: \"" + text + "\" (use for example 2026-01-31T12:00:00Z)");
     }
   }
 
@@ -110,7 +111,7 @@ public final class TouchCommand implements Callable<Integer> {
         path.path(),
         both || access ? Optional.of(value) : Optional.empty(),
         both || modification ? Optional.of(value) : Optional.empty(),
-        Links.FOLLOW);
+        LinkPolicy.FOLLOW);
   }
 
   private void create(FileSystem files, RemotePath path, Optional<Instant> time)

@@ -1,7 +1,7 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileSystem;
 import io.skerry.client.TrashedFile;
 import java.io.IOException;
@@ -25,15 +25,15 @@ public final class TrashEmpty implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where it was.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TrashEmpty(Shell shell) {
+  public TrashEmpty(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    return EachPath.run(shell, paths, this::empty);
+    return ForEachPath.run(shell, paths, this::empty);
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {

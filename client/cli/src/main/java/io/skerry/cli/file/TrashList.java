@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
 import io.skerry.client.TrashedFile;
@@ -48,17 +48,17 @@ public final class TrashList implements Callable<Integer> {
       description = "What was removed from there, or from below it.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final List<TrashedFile> found = new ArrayList<>();
   private boolean more;
 
-  public TrashList(Shell shell) {
+  public TrashList(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
-    int exitCode = EachPath.run(shell, paths, this::list);
+    int exitCode = ForEachPath.run(shell, paths, this::list);
     if (json) {
       shell.terminal().line(Json.text(found.stream().map(TrashList::json).toList()));
     } else if (!found.isEmpty()) {

@@ -1,10 +1,10 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.TrashedFile;
@@ -61,22 +61,23 @@ public final class TrashRestore implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where it was.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TrashRestore(Shell shell) {
+  public TrashRestore(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     if (recursive && (id != 0 || !to.isEmpty())) {
-      throw Failure.usage("trash restore: -r brings things back to where they were: no --id, --to");
+      throw CommandException.usage(
+          "trash restore: -r brings things back to where they were: no --id, --to");
     }
     if ((id != 0 || !to.isEmpty()) && paths.size() > 1) {
-      throw Failure.usage("trash restore: --id and --to take one PATH");
+      throw CommandException.usage("trash restore: --id and --to take one PATH");
     }
     List<String> targets = to.isEmpty() ? List.of() : List.of(to);
-    return EachPath.run(shell, paths, targets, recursive ? this::restoreAll : this::restoreOne);
+    return ForEachPath.run(shell, paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
   private Predicate<TrashedFile> wanted() {
@@ -91,7 +92,7 @@ public final class TrashRestore implements Callable<Integer> {
     for (TrashedFile file : files.trash().list(path.path())) {
       if (wanted.test(file)) {
         if (to.isEmpty() && !file.inPlace()) {
-          throw Failure.of(
+          throw CommandException.of(
               file.path()
                   + ": its directory was removed, too; restore that with -r, or say where --to");
         }
@@ -105,8 +106,8 @@ public final class TrashRestore implements Callable<Integer> {
     throw nothing(path);
   }
 
-  private static Failure nothing(RemotePath path) {
-    return Failure.of(
+  private static CommandException nothing(RemotePath path) {
+    return CommandException.of(
         path + ": not in the trash, or not yours to restore; see: skerry trash list " + path);
   }
 
@@ -119,7 +120,7 @@ public final class TrashRestore implements Callable<Integer> {
       return files.trash().restore(file);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.ALREADY_EXISTS) {
-        throw Failure.of(
+        throw CommandException.of(
             file.path() + ": something else has this name now; name another one with --to");
       }
       throw e;
@@ -153,16 +154,16 @@ public final class TrashRestore implements Callable<Integer> {
       }
       try {
         say(restored(files, file));
-      } catch (SkerryException | Failure e) {
+      } catch (SkerryException | CommandException e) {
         if (e instanceof SkerryException lost && lost.errorCode() == ErrorCode.UNAVAILABLE) {
           throw lost;
         }
         left.add(file.status().inode());
-        shell.terminal().error(Reason.line(e));
+        shell.terminal().error(FailureReason.line(e));
       }
     }
     if (!left.isEmpty()) {
-      throw Failure.of(path + ": " + left.size() + " of " + tree.size() + " not restored");
+      throw CommandException.of(path + ": " + left.size() + " of " + tree.size() + " not restored");
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.parallel.Descents;
-import io.skerry.cli.parallel.Outcomes;
+import io.skerry.cli.parallel.ParallelTraversal;
+import io.skerry.cli.parallel.TaskResults;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 final class TreeChange {
   private static final int HELPERS = 31;
 
-  private final EachPath each;
+  private final ForEachPath each;
   private final FileSystem files;
   private final Change change;
-  private final Descents descents = new Descents(HELPERS);
+  private final ParallelTraversal descents = new ParallelTraversal(HELPERS);
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
 
   /// What to do with one entry, on any thread.
@@ -31,7 +31,7 @@ final class TreeChange {
   }
 
   /// @param each is told of entries that fail
-  TreeChange(EachPath each, FileSystem files, Change change) {
+  TreeChange(ForEachPath each, FileSystem files, Change change) {
     this.each = each;
     this.files = files;
     this.change = change;
@@ -53,7 +53,7 @@ final class TreeChange {
       Thread.currentThread().interrupt();
       outcome.completeExceptionally(new InterruptedIOException("interrupted"));
     }
-    Outcomes.await(outcome);
+    TaskResults.await(outcome);
   }
 
   private void visit(FileStatus status) {

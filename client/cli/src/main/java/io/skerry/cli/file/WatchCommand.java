@@ -1,12 +1,12 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.Reason;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.Skerry;
@@ -79,16 +79,16 @@ public final class WatchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "A directory or file.")
   private String path = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public WatchCommand(Shell shell) {
+  public WatchCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (count < 1 || idleSeconds.filter(seconds -> !(seconds > 0 && seconds < 1e9)).isPresent()) {
-      throw Failure.usage("watch: --count and --until-idle must be positive");
+      throw CommandException.usage("watch: --count and --until-idle must be positive");
     }
     RemotePath watched = RemotePath.parse(path);
     try (Skerry skerry = new Connections(shell).open(List.of(watched));
@@ -138,7 +138,9 @@ public final class WatchCommand implements Callable<Integer> {
           throw e;
         }
         if (!told) {
-          shell.terminal().error(Reason.line(e) + "; trying again, no change will be missed");
+          shell
+              .terminal()
+              .error(FailureReason.line(e) + "; trying again, no change will be missed");
           told = true;
         }
       }

@@ -1,8 +1,8 @@
 package io.skerry.cli.mount;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.fuse.linux.MountPoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,20 +23,20 @@ final class BackgroundMount {
   private static final long POLL_MILLIS = 20;
   private static final int LAST_LINES = 2;
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final Path log;
-  private final Path folder;
+  private final Path dir;
 
-  BackgroundMount(Shell shell, Path log, Path folder) {
+  BackgroundMount(CommandContext shell, Path log, Path dir) {
     this.shell = shell;
     this.log = log;
-    this.folder = folder;
+    this.dir = dir;
   }
 
   /// Returns when the folder shows the cluster's files.
   void start(String path, List<String> options) throws IOException {
-    if (!new MountPoint(folder).mounted() && !Files.isDirectory(folder)) {
-      throw Failure.of(folder + ": Not a directory");
+    if (!new MountPoint(dir).mounted() && !Files.isDirectory(dir)) {
+      throw CommandException.of(dir + ": Not a directory");
     }
     Path parent = log.getParent();
     if (parent != null) {
@@ -61,7 +61,7 @@ final class BackgroundMount {
     } catch (InterruptedException e) {
       process.destroy();
       Thread.currentThread().interrupt();
-      throw Failure.of("interrupted");
+      throw CommandException.of("interrupted");
     }
   }
 
@@ -74,13 +74,13 @@ final class BackgroundMount {
     command.add(shell.distributionOrFail().resolve("bin/skerry").toString());
     command.add("mount");
     command.add("--foreground");
-    Globals globals = shell.globals();
+    GlobalOptions globals = shell.globals();
     globals.cluster().ifPresent(value -> command.addAll(List.of("--cluster", value)));
     globals.as().ifPresent(value -> command.addAll(List.of("--as", value)));
     globals.site().ifPresent(value -> command.addAll(List.of("--site", value)));
     globals.timeoutSeconds().ifPresent(value -> command.addAll(List.of("--timeout", "" + value)));
     options.forEach(option -> command.addAll(List.of("-o", option)));
-    command.addAll(List.of("--", path, folder.toString()));
+    command.addAll(List.of("--", path, dir.toString()));
     return command;
   }
 
@@ -91,15 +91,16 @@ final class BackgroundMount {
       boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
       List<String> said = said(before);
       if (said.stream()
-          .anyMatch(line -> line.contains(" mounted ") && line.endsWith(" on " + folder))) {
+          .anyMatch(line -> line.contains(" mounted ") && line.endsWith(" on " + dir))) {
         return;
       }
       if (ended) {
-        throw Failure.of(said.isEmpty() ? "the mount process ended; see " + log : lastOf(said));
+        throw CommandException.of(
+            said.isEmpty() ? "the mount process ended; see " + log : lastOf(said));
       }
     }
     process.destroy();
-    throw Failure.of("not mounted within " + START_SECONDS + " s; see " + log);
+    throw CommandException.of("not mounted within " + START_SECONDS + " s; see " + log);
   }
 
   private List<String> said(long before) throws IOException {

@@ -2,9 +2,9 @@ package io.skerry.cli.mount;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.fuse.Mount;
 import io.skerry.fuse.MountOptions;
@@ -73,11 +73,11 @@ public final class MountCommand implements Callable<Integer> {
   private String path = "";
 
   @Parameters(index = "1", paramLabel = "DIR", description = "An existing folder.")
-  private String folder = "";
+  private String dir = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public MountCommand(Shell shell) {
+  public MountCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -85,12 +85,14 @@ public final class MountCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     RemotePath remote = RemotePath.parse(path);
     if (remote.isRoot()) {
-      throw Failure.usage("/: the list of namespaces cannot be mounted; mount one of them");
+      throw CommandException.usage(
+          "/: the list of namespaces cannot be mounted; mount one of them");
     }
-    MountOptions wanted = MountWords.parse(remote.path(), options);
-    Path local = MountWords.folder(shell, folder);
+    MountOptions wanted = MountArguments.parse(remote.path(), options);
+    Path local = MountArguments.dir(shell, dir);
     if (!foreground) {
-      BackgroundMount background = new BackgroundMount(shell, MountWords.log(shell, log), local);
+      BackgroundMount background =
+          new BackgroundMount(shell, MountArguments.log(shell, log), local);
       background.start(path, options);
       return ExitCode.DONE;
     }

@@ -1,7 +1,7 @@
 package io.skerry.cli.mount;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import io.skerry.fuse.linux.MountPoint;
 import java.io.IOException;
 import java.util.List;
@@ -36,20 +36,20 @@ public final class UnmountCommand implements Callable<Integer> {
   private boolean force;
 
   @Parameters(paramLabel = "DIR", arity = "1..*", description = "Folders.")
-  private List<String> folders = List.of();
+  private List<String> dirs = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UnmountCommand(Shell shell) {
+  public UnmountCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() {
     int exitCode = ExitCode.DONE;
-    for (String folder : folders) {
+    for (String dir : dirs) {
       try {
-        MountPoint point = new MountPoint(MountWords.folder(shell, folder));
+        MountPoint point = new MountPoint(MountArguments.dir(shell, dir));
         if (force) {
           point.abort();
         }

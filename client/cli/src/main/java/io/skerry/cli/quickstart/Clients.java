@@ -1,9 +1,9 @@
 package io.skerry.cli.quickstart;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,13 +12,13 @@ import java.util.Map;
 
 /// Runs commands as users of the local cluster. Each command opens its own connections and shares
 /// no cache with the others.
-record Clients(Shell shell, Path folder, QuickstartCommand.Runner runner) {
+record Clients(CommandContext shell, Path dir, QuickstartCommand.Runner runner) {
   /// @param error the first line of standard error
   record Result(int exitCode, String output, String error) {
     /// Returns the last line of output of a command that must succeed.
     String orFail() {
       if (exitCode != ExitCode.DONE) {
-        throw Failure.of(error.isEmpty() ? "a command failed without a message" : error);
+        throw CommandException.of(error.isEmpty() ? "a command failed without a message" : error);
       }
       return output.lines().reduce("", (first, second) -> second);
     }
@@ -29,12 +29,11 @@ record Clients(Shell shell, Path folder, QuickstartCommand.Runner runner) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal captured = new Terminal(out, err, false);
     // The user's own variables could select another cluster.
-    Map<String, String> environment =
-        Map.of("SKERRY_DIR", folder.toString(), "SKERRY_AS", identity);
+    Map<String, String> environment = Map.of("SKERRY_DIR", dir.toString(), "SKERRY_AS", identity);
     int exitCode =
         runner.run(
-            new Shell(
-                new Globals(),
+            new CommandContext(
+                new GlobalOptions(),
                 captured,
                 environment,
                 shell.directory(),

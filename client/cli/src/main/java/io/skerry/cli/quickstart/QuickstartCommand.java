@@ -1,13 +1,13 @@
 package io.skerry.cli.quickstart;
 
+import io.skerry.cli.dev.AotTrainingLauncher;
 import io.skerry.cli.dev.DirectoryOption;
 import io.skerry.cli.dev.ShellLauncher;
 import io.skerry.cli.dev.StatusText;
-import io.skerry.cli.dev.Training;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
@@ -34,7 +34,7 @@ public final class QuickstartCommand implements Callable<Integer> {
   /// Runs a command line in this process.
   public interface Runner {
     /// Returns the exit code.
-    int run(Shell shell, String... arguments);
+    int run(CommandContext shell, String... arguments);
   }
 
   @Option(
@@ -43,12 +43,12 @@ public final class QuickstartCommand implements Callable<Integer> {
       description = "Directory of the server (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final Terminal terminal;
   private final Runner runner;
   private int steps;
 
-  public QuickstartCommand(Shell shell, Runner runner) {
+  public QuickstartCommand(CommandContext shell, Runner runner) {
     this.shell = shell;
     this.terminal = shell.terminal();
     this.runner = runner;
@@ -58,15 +58,15 @@ public final class QuickstartCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     long begin = System.nanoTime();
     LocalCluster cluster = DirectoryOption.cluster(shell, directory);
-    Path folder = cluster.layout().folder();
+    Path dir = cluster.layout().dir();
     boolean existing = cluster.exists();
     step(
         existing
-            ? "Using the existing cluster in " + folder
+            ? "Using the existing cluster in " + dir
             : "Starting a standalone server: metadata server, storage node and worker in one"
                 + " process");
     new ClusterStart(cluster, new ShellLauncher(shell)).runDemo();
-    Clients clients = new Clients(shell, folder, runner);
+    Clients clients = new Clients(shell, dir, runner);
     SampleTree tree = SampleTree.choose(shell);
     if (existing) {
       clients.run("alice", "rm", "-r", "-f", TARGET).orFail();
@@ -83,7 +83,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     showPermissions(clients, tree);
     suggest(cluster);
     terminal.step("\nquickstart done in " + Quantity.seconds((System.nanoTime() - begin) / 1e9));
-    Training.start(shell, folder);
+    AotTrainingLauncher.start(shell, dir);
     return ExitCode.DONE;
   }
 
@@ -105,7 +105,8 @@ public final class QuickstartCommand implements Callable<Integer> {
     List<String> differences = tree.differences(copy);
     if (!differences.isEmpty()) {
       differences.stream().limit(10).forEach(difference -> terminal.line("   " + difference));
-      throw Failure.of(differences.size() + " differences between the original and the copy");
+      throw CommandException.of(
+          differences.size() + " differences between the original and the copy");
     }
     terminal.step("   " + tree.fileCount() + " files, all equal; tree digest: " + tree.digest());
   }
@@ -115,7 +116,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     Clients.Result result =
         clients.run("bob", "put", tree.anyFile().toString(), TARGET + "/intruder");
     if (result.exitCode() == ExitCode.DONE) {
-      throw Failure.of("bob's write was not refused");
+      throw CommandException.of("bob's write was not refused");
     }
     terminal.step("   refused: " + result.error());
   }
@@ -125,7 +126,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     new StatusText(cluster).print(terminal);
     terminal.line("\nTry next:");
     if (directory.isPresent()) {
-      terminal.line("   export SKERRY_DIR='" + cluster.layout().folder() + "'");
+      terminal.line("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
     }
     suggest("ls -l " + TARGET, "list files as alice");
     suggest("health", "check the cluster");

@@ -2,8 +2,8 @@ package io.skerry.cli.quickstart;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -39,7 +39,7 @@ final class SampleTree {
     this.digests = digests(root);
   }
 
-  static SampleTree choose(Shell shell) throws IOException {
+  static SampleTree choose(CommandContext shell) throws IOException {
     Path distribution = shell.distributionOrFail();
     Path sources = distribution.resolve("../../..").normalize();
     boolean built = Files.exists(sources.resolve("deploy/pom.xml"));
@@ -110,7 +110,7 @@ final class SampleTree {
       }
     }
     if (digests.isEmpty()) {
-      throw Failure.of(root + ": holds no files");
+      throw CommandException.of(root + ": holds no files");
     }
     return digests;
   }

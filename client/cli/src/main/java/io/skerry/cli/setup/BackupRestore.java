@@ -1,9 +1,9 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,11 +43,11 @@ public final class BackupRestore implements Callable<Integer> {
           "The master key file that the cluster had then: the copy that was kept outside of it.")
   private String masterKey = "";
 
-  @Mixin private final FoundingServers servers = new FoundingServers();
+  @Mixin private final InitialServers servers = new InitialServers();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupRestore(Shell shell) {
+  public BackupRestore(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -55,7 +55,7 @@ public final class BackupRestore implements Callable<Integer> {
   public Integer call() throws IOException {
     Path backup = shell.local(file);
     if (!Files.isReadable(backup) || Files.isDirectory(backup)) {
-      throw Failure.of(backup + ": no such file, or it cannot be read");
+      throw CommandException.of(backup + ": no such file, or it cannot be read");
     }
     Path key = servers.masterKey(shell);
     boolean copied = !Files.exists(key);
@@ -71,7 +71,7 @@ public final class BackupRestore implements Callable<Integer> {
       }
     }
     Terminal terminal = shell.terminal();
-    terminal.line("restored cluster " + cluster + " in " + servers.folder(shell));
+    terminal.line("restored cluster " + cluster + " in " + servers.dir(shell));
     servers.report(shell);
     terminal.line("users, rights and revocations are as they were then; join tokens and access");
     terminal.line("tokens are void");

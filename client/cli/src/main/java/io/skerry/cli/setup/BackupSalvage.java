@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +42,9 @@ public final class BackupSalvage implements Callable<Integer> {
       description = "The cluster's master key file.")
   private String masterKey = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupSalvage(Shell shell) {
+  public BackupSalvage(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -53,7 +53,7 @@ public final class BackupSalvage implements Callable<Integer> {
     List<String> arguments = new ArrayList<>(List.of("salvage"));
     Stream.concat(Stream.of(file, masterKey), from.stream().distinct())
         .forEach(path -> arguments.add(shell.local(path).toString()));
-    MetadataProgram.run(shell, arguments);
+    MetadataTool.run(shell, arguments);
     shell.terminal().line("wrote " + file + "; next: skerry backup restore");
     return ExitCode.DONE;
   }

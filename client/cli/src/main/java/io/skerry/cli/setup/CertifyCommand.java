@@ -1,8 +1,8 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class CertifyCommand implements Callable<Integer> {
   private String name = "";
 
   @Parameters(index = "2", paramLabel = "FOLDER", description = "A new one, for the three files.")
-  private String folder = "";
+  private String dir = "";
 
   @Option(
       names = "--from",
@@ -49,23 +49,22 @@ public final class CertifyCommand implements Callable<Integer> {
       description = "The cluster's master key file.")
   private String masterKey = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public CertifyCommand(Shell shell) {
+  public CertifyCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (!List.of("admin", "metadata").contains(role)) {
-      throw Failure.usage("certify: the role is admin or metadata; others join again with a token");
+      throw CommandException.usage(
+          "certify: the role is admin or metadata; others join again with a token");
     }
     List<String> arguments = new ArrayList<>(List.of("certify", role, name));
-    Stream.of(folder, masterKey, from).forEach(path -> arguments.add(shell.local(path).toString()));
-    MetadataProgram.run(shell, arguments);
-    shell
-        .terminal()
-        .line("wrote " + folder + "; its files take the place of those that have ended");
+    Stream.of(dir, masterKey, from).forEach(path -> arguments.add(shell.local(path).toString()));
+    MetadataTool.run(shell, arguments);
+    shell.terminal().line("wrote " + dir + "; its files take the place of those that have ended");
     return ExitCode.DONE;
   }
 }

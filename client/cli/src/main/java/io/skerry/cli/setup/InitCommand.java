@@ -1,9 +1,9 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,10 +29,10 @@ import picocli.CommandLine.Option;
       "  skerry init --dir new --metadata m1=host1 --master-key vault.key"
     })
 public final class InitCommand implements Callable<Integer> {
-  private static final int DATA_GROUPS_MAX = 256;
+  private static final int MAX_DATA_GROUPS = 256;
   private static final int SECONDS = 60;
 
-  @Mixin private final FoundingServers servers = new FoundingServers();
+  @Mixin private final InitialServers servers = new InitialServers();
 
   @Option(names = "--name", paramLabel = "CLUSTER", description = "Name (default: a random one).")
   private Optional<String> name = Optional.empty();
@@ -48,18 +48,18 @@ public final class InitCommand implements Callable<Integer> {
               + " --transit. Otherwise a new key is drawn.")
   private Optional<String> masterKey = Optional.empty();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public InitCommand(Shell shell) {
+  public InitCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (dataGroups < 1 || dataGroups > DATA_GROUPS_MAX) {
-      throw Failure.usage("--data-groups must be between 1 and " + DATA_GROUPS_MAX);
+    if (dataGroups < 1 || dataGroups > MAX_DATA_GROUPS) {
+      throw CommandException.usage("--data-groups must be between 1 and " + MAX_DATA_GROUPS);
     }
-    Path folder = servers.folder(shell);
+    Path dir = servers.dir(shell);
     if (masterKey.isPresent()) {
       servers.takeMasterKey(shell, shell.local(masterKey.get()));
     }
@@ -68,7 +68,7 @@ public final class InitCommand implements Callable<Integer> {
     name.ifPresent(chosen -> values.put("cluster", chosen));
     String cluster = servers.write(shell, values, SECONDS);
     Terminal terminal = shell.terminal();
-    terminal.line("made cluster " + cluster + " in " + folder);
+    terminal.line("made cluster " + cluster + " in " + dir);
     terminal.line("master key file: " + key + "; keep a copy outside the cluster");
     servers.report(shell);
     terminal.line("then: skerry --as admin token create storage s1 --site a");

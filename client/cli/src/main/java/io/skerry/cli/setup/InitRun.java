@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ public final class InitRun {
   /// Answers the name of the cluster.
   ///
   /// @param seconds that it may take
-  public static String run(Shell shell, Path spec, int seconds) throws IOException {
+  public static String run(CommandContext shell, Path spec, int seconds) throws IOException {
     List<String> command =
         ServerJvm.command(shell, ServerRole.METADATA, List.of("init", "--spec", spec.toString()));
     Path said = Files.createTempFile("skerry-init", ".log");
@@ -33,19 +33,19 @@ public final class InitRun {
               .start();
       if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw Failure.of("init did not end within " + seconds + " s");
+        throw CommandException.of("init did not end within " + seconds + " s");
       }
       String text = Files.readString(said);
       Matcher matcher = CLUSTER.matcher(text);
       if (process.exitValue() != 0 || !matcher.find()) {
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
         String last = lines.isEmpty() ? "it said nothing" : lines.getLast();
-        throw Failure.of("init failed: " + PREFIX.matcher(last).replaceFirst(""));
+        throw CommandException.of("init failed: " + PREFIX.matcher(last).replaceFirst(""));
       }
       return matcher.group(1);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Failure.of("interrupted");
+      throw CommandException.of("interrupted");
     } finally {
       Files.deleteIfExists(said);
     }

@@ -1,11 +1,11 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
-import io.skerry.client.config.ClientFile;
+import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
@@ -106,22 +106,22 @@ public final class JoinCommand implements Callable<Integer> {
           "Its monitoring port on the loopback address (default: PORT+2; of a worker 9422).")
   private Optional<Integer> statusPort = Optional.empty();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public JoinCommand(Shell shell) {
+  public JoinCommand(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (directory.isPresent() && Files.exists(shell.local(directory.get()).resolve("conf"))) {
-      throw Failure.of(directory.get() + ": has a conf folder already");
+      throw CommandException.of(directory.get() + ": has a conf folder already");
     }
     chosenHost = chosenHost.map(HostPort::bare);
     if (Stream.of(chosenPort, joinPort, statusPort)
         .flatMap(Optional::stream)
-        .anyMatch(port -> port < 1 || port > FoundingServers.PORT_MAX)) {
-      throw Failure.usage("a port must be between 1 and " + FoundingServers.PORT_MAX);
+        .anyMatch(port -> port < 1 || port > InitialServers.MAX_PORT)) {
+      throw CommandException.usage("a port must be between 1 and " + InitialServers.MAX_PORT);
     }
     if (token.equals("-")) {
       token = firstLine();
@@ -129,7 +129,7 @@ public final class JoinCommand implements Callable<Integer> {
     try {
       JoinToken.parse(token);
     } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
+      throw CommandException.usage(String.valueOf(e.getMessage()));
     }
     Duration timeout = Duration.ofSeconds(shell.globals().timeoutSeconds().orElse(SECONDS));
     PendingKey pending = PendingKey.of(shell, token);
@@ -161,7 +161,7 @@ public final class JoinCommand implements Callable<Integer> {
   private void server(JoinedIdentity identity) throws IOException {
     // The token is used up by now: a missing --dir or an option too many must not lose the
     // identity.
-    Path folder = shell.local(directory.orElse(identity.name()));
+    Path dir = shell.local(directory.orElse(identity.name()));
     boolean worker = identity.role().equals(Role.WORKER.word());
     int port = chosenPort.orElse(identity.founded().isPresent() ? METADATA_PORT : PORT);
     String host = chosenHost.orElseGet(() -> toward(identity.metadataServers()));
@@ -176,12 +176,12 @@ public final class JoinCommand implements Callable<Integer> {
     Path key =
         masterKey
             .map(shell::local)
-            .orElseGet(() -> folder.resolveSibling("keys").resolve("master.key"));
-    NodeFiles.writeServer(folder, identity, addresses, key, learner);
+            .orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
+    NodeFiles.writeServer(dir, identity, addresses, key, learner);
     if (identity.founded().isPresent() && !Files.exists(key)) {
       shell.terminal().line("copy the cluster's master key to " + key + ", mode 0600");
     }
-    Path config = folder.resolve("conf").resolve(identity.role() + ".yaml");
+    Path config = dir.resolve("conf").resolve(identity.role() + ".yaml");
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     if (!worker) {
       shell.terminal().line("others must reach it at " + addresses.advertise());
@@ -205,7 +205,8 @@ public final class JoinCommand implements Callable<Integer> {
     }
     return own.stream()
         .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // one may be this very machine
-        .orElseThrow(() -> Failure.of("no route to " + servers + "; repeat this with --host"))
+        .orElseThrow(
+            () -> CommandException.of("no route to " + servers + "; repeat this with --host"))
         .getHostAddress();
   }
 
@@ -223,14 +224,14 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   private void user(JoinedIdentity identity) throws IOException {
-    Path config = ClientFile.of(shell.surroundings()).path().toAbsolutePath();
-    Path folder =
+    Path config = ClientConfigFile.of(shell.surroundings()).path().toAbsolutePath();
+    Path dir =
         config.resolveSibling("identities").resolve(identity.cluster()).resolve(identity.name());
-    NodeFiles.writeIdentity(folder, identity);
+    NodeFiles.writeIdentity(dir, identity);
     JoinedFiles.register(
         shell,
         new JoinedFiles.Entry(
-            identity.cluster(), identity.metadataServers(), identity.name(), folder));
+            identity.cluster(), identity.metadataServers(), identity.name(), dir));
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     shell.terminal().line("settings: " + config);
   }

@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.Shell;
-import io.skerry.client.config.ClientFile;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.client.config.ClientConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,11 +16,11 @@ final class JoinedFiles {
 
   private JoinedFiles() {}
 
-  static void register(Shell shell, Entry entry) throws IOException {
-    ClientFile file = ClientFile.of(shell.surroundings());
-    Path folder = file.path().toAbsolutePath().getParent();
-    if (folder != null) {
-      Files.createDirectories(folder);
+  static void register(CommandContext shell, Entry entry) throws IOException {
+    ClientConfigFile file = ClientConfigFile.of(shell.surroundings());
+    Path dir = file.path().toAbsolutePath().getParent();
+    if (dir != null) {
+      Files.createDirectories(dir);
     }
     String text = file.with(entry.cluster(), entry.servers(), entry.identity(), entry.files());
     Path fresh = file.path().resolveSibling(file.path().getFileName() + ".new");

@@ -1,15 +1,15 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.SitesText;
+import io.skerry.cli.config.SiteReplicasFormat;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,8 @@ import picocli.CommandLine.Option;
       "  skerry node simulate --nodes 200 --sites 2 --racks 10 --capacity 40T --used 70 --add 20"
     })
 public final class NodeSimulate implements Callable<Integer> {
-  private static final int NODES_MAX = 20_000;
-  private static final int COPIES = 3;
+  private static final int MAX_NODES = 20_000;
+  private static final int REPLICAS = 3;
 
   @Option(
       names = "--add",
@@ -70,7 +70,7 @@ public final class NodeSimulate implements Callable<Integer> {
   private int used = 50;
 
   @Option(names = "--copies", paramLabel = "N", description = "Of every chunk (3).")
-  private Optional<Integer> copies = Optional.empty();
+  private Optional<Integer> replicas = Optional.empty();
 
   @Option(
       names = "--bound",
@@ -83,9 +83,9 @@ public final class NodeSimulate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeSimulate(Shell shell) {
+  public NodeSimulate(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -98,7 +98,7 @@ public final class NodeSimulate implements Callable<Integer> {
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
       Files.writeString(spec, text);
-      MetadataProgram.run(shell, List.of("simulate", "--spec", spec.toString()));
+      MetadataTool.run(shell, List.of("simulate", "--spec", spec.toString()));
       return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);
@@ -107,20 +107,20 @@ public final class NodeSimulate implements Callable<Integer> {
 
   /// The question as the metadata server's program takes it.
   Map<String, Object> spec() throws IOException {
-    if (nodes < 0 || nodes > NODES_MAX || add < 0 || add > NODES_MAX) {
-      throw Failure.usage("--nodes and --add take 0 to " + NODES_MAX);
+    if (nodes < 0 || nodes > MAX_NODES || add < 0 || add > MAX_NODES) {
+      throw CommandException.usage("--nodes and --add take 0 to " + MAX_NODES);
     }
-    if (sites < 1 || racks < 1 || copies.orElse(1) < 1 || used < 0 || used > 100) {
-      throw Failure.usage("--sites, --racks and --copies take 1 or more, --used 0 to 100");
+    if (sites < 1 || racks < 1 || replicas.orElse(1) < 1 || used < 0 || used > 100) {
+      throw CommandException.usage("--sites, --racks and --copies take 1 or more, --used 0 to 100");
     }
-    if (copies.isPresent() && bound.isPresent()) {
-      throw Failure.usage("--bound says how many copies there are; leave --copies out");
+    if (replicas.isPresent() && bound.isPresent()) {
+      throw CommandException.usage("--bound says how many copies there are; leave --copies out");
     }
-    SiteCopies where = bound.map(SitesText::parse).orElse(SiteCopies.ANYWHERE);
+    SiteReplicas where = bound.map(SiteReplicasFormat::parse).orElse(SiteReplicas.ANYWHERE);
     List<Place> all = nodes > 0 ? made() : ofCluster();
     List<Place> there = all.stream().filter(place -> where.allows(place.site())).toList();
     if (there.isEmpty()) {
-      throw Failure.of(
+      throw CommandException.of(
           all.isEmpty()
               ? "there is no storage node; name some: --nodes N"
               : "no storage node stands at these sites; there are: "
@@ -162,7 +162,7 @@ public final class NodeSimulate implements Callable<Integer> {
         .toList();
   }
 
-  private Map<String, Object> spec(List<Place> there, SiteCopies where) throws Failure {
+  private Map<String, Object> spec(List<Place> there, SiteReplicas where) throws CommandException {
     Set<String> going = new HashSet<>(drain);
     List<Map<String, Object>> all = new ArrayList<>();
     for (Place place : there) {
@@ -170,7 +170,7 @@ public final class NodeSimulate implements Callable<Integer> {
     }
     if (!going.isEmpty()) {
       String at = where.anywhere() ? "" : " at these sites";
-      throw Failure.of(
+      throw CommandException.of(
           "no storage node " + String.join(", ", going) + at + "; see: skerry node list");
     }
     List<Place> models = models(there, where);
@@ -179,7 +179,7 @@ public final class NodeSimulate implements Callable<Integer> {
       all.add(
           entry(new Place("new" + (i + 1), like.site(), like.rack(), like.capacity(), 0), "added"));
     }
-    int each = where.anywhere() ? copies.orElse(COPIES) : where.ofCopies().size();
+    int each = where.anywhere() ? replicas.orElse(REPLICAS) : where.ofReplicas().size();
     Map<String, Object> spec =
         Json.object(
             "contentBytes",
@@ -194,14 +194,15 @@ public final class NodeSimulate implements Callable<Integer> {
 
   /// What the new nodes are like, in turn: those of the site or rack that `--site` names, which may
   /// be a new one.
-  private List<Place> models(List<Place> there, SiteCopies where) {
+  private List<Place> models(List<Place> there, SiteReplicas where) {
     if (add == 0 || shell.globals().site().isEmpty()) {
       return there;
     }
     String[] named = shell.globals().site().get().split("/", 2);
     String site = named[0];
     if (!where.allows(site)) {
-      throw Failure.usage("nodes at site " + site + " get nothing of what is bound to " + where);
+      throw CommandException.usage(
+          "nodes at site " + site + " get nothing of what is bound to " + where);
     }
     List<Place> near = there.stream().filter(place -> place.site().equals(site)).toList();
     return (near.isEmpty() ? there : near)

@@ -1,8 +1,8 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.auth.JoinKey;
-import io.skerry.client.config.ClientFile;
+import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
@@ -28,10 +28,10 @@ final class PendingKey {
   }
 
   /// The one that belongs to a token. Its name tells nothing of the token's secret.
-  static PendingKey of(Shell shell, String token) {
+  static PendingKey of(CommandContext shell, String token) {
     byte[] digest = sha256(token.strip().getBytes(StandardCharsets.UTF_8));
     String name = HexFormat.of().formatHex(digest, 0, NAME_BYTES) + ".pem";
-    Path config = ClientFile.of(shell.surroundings()).path().toAbsolutePath();
+    Path config = ClientConfigFile.of(shell.surroundings()).path().toAbsolutePath();
     return new PendingKey(config.resolveSibling("joining").resolve(name));
   }
 
@@ -49,8 +49,8 @@ final class PendingKey {
       }
     }
     JoinKey key = JoinKey.create();
-    Path folder = file.resolveSibling("");
-    NodeFiles.createPrivateFolder(folder);
+    Path dir = file.resolveSibling("");
+    NodeFiles.createPrivateDir(dir);
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     NodeFiles.writePrivate(fresh, key.pem());
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);

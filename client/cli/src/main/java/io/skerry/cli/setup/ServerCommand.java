@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,9 +34,9 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(names = "--config", paramLabel = "FILE", required = true, description = "Its settings.")
   private String config = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public ServerCommand(Shell shell) {
+  public ServerCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -45,7 +45,7 @@ public final class ServerCommand implements Callable<Integer> {
     ServerRole wanted = ServerRole.of(role);
     Path file = shell.local(config);
     if (!Files.isReadable(file)) {
-      throw Failure.of(config + ": No such file or directory");
+      throw CommandException.of(config + ": No such file or directory");
     }
     List<String> command = ServerJvm.command(shell, wanted, List.of("--config", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
@@ -57,7 +57,7 @@ public final class ServerCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       process.destroy();
       Thread.currentThread().interrupt();
-      throw Failure.of("interrupted");
+      throw CommandException.of("interrupted");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +80,8 @@ public final class ServerJvm {
   /// The command line of one server.
   ///
   /// @param arguments after the main class
-  public static List<String> command(Shell shell, ServerRole role, List<String> arguments) {
+  public static List<String> command(
+      CommandContext shell, ServerRole role, List<String> arguments) {
     List<String> own = options(shell);
     List<String> options = new ArrayList<>();
     // RSA key generation in `init` is several times slower without the optimizing compiler.
@@ -97,7 +98,7 @@ public final class ServerJvm {
   /// The command line of a server that remembers what it loads and compiles, and writes it as a
   /// cache when it ends.
   public static List<String> recording(
-      Shell shell, ServerRole role, Path cache, List<String> arguments) {
+      CommandContext shell, ServerRole role, Path cache, List<String> arguments) {
     List<String> options = new ArrayList<>(EAGER_COMPILER);
     options.add("-XX:AOTCacheOutput=" + cache);
     return command(shell, role, options, arguments);
@@ -115,12 +116,12 @@ public final class ServerJvm {
   }
 
   /// Where a role's cache is kept.
-  public static Path cache(Shell shell, ServerRole role) {
+  public static Path cache(CommandContext shell, ServerRole role) {
     return libraries(shell).resolve(role.word() + ".aot");
   }
 
   /// What the user adds; it counts more than what is chosen here.
-  private static List<String> options(Shell shell) {
+  private static List<String> options(CommandContext shell) {
     return shell.variable(OPTIONS).map(o -> List.of(o.split(" +"))).orElse(List.of());
   }
 
@@ -129,7 +130,7 @@ public final class ServerJvm {
   }
 
   private static List<String> command(
-      Shell shell, ServerRole role, List<String> options, List<String> arguments) {
+      CommandContext shell, ServerRole role, List<String> options, List<String> arguments) {
     List<String> own = options(shell);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -153,17 +154,17 @@ public final class ServerJvm {
   }
 
   /// By name: a cache fits only the same jars in the same order.
-  private static String classPath(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static String classPath(Path dir) {
+    try (Stream<Path> files = Files.list(dir)) {
       List<String> jars =
           files.map(Path::toString).filter(file -> file.endsWith(".jar")).sorted().toList();
       return String.join(":", jars);
     } catch (IOException e) {
-      throw Failure.of(folder + ": cannot be read; the distribution is incomplete");
+      throw CommandException.of(dir + ": cannot be read; the distribution is incomplete");
     }
   }
 
-  private static Path libraries(Shell shell) {
+  private static Path libraries(CommandContext shell) {
     return shell.distributionOrFail().resolve("lib");
   }
 }

@@ -35,7 +35,7 @@ public final class Quantity {
     try {
       return Units.parseSize(text);
     } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
+      throw CommandException.usage(String.valueOf(e.getMessage()));
     }
   }
 
@@ -48,7 +48,7 @@ public final class Quantity {
     }
     long limit = bytes(text);
     if (limit == 0) {
-      throw Failure.usage("a limit is more than 0; for none say \"" + NO_LIMIT + '"');
+      throw CommandException.usage("a limit is more than 0; for none say \"" + NO_LIMIT + '"');
     }
     return limit;
   }
@@ -61,10 +61,10 @@ public final class Quantity {
     try {
       duration = Units.parseDuration(text);
     } catch (IllegalArgumentException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
+      throw CommandException.usage(String.valueOf(e.getMessage()));
     }
     if (duration.toMillisPart() != 0) {
-      throw Failure.usage("this duration must be a whole number of seconds, not " + text);
+      throw CommandException.usage("this duration must be a whole number of seconds, not " + text);
     }
     return duration;
   }

@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -47,9 +47,9 @@ public final class CopyCommand implements Callable<Integer> {
       description = "The last is the target.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public CopyCommand(Shell shell) {
+  public CopyCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -61,8 +61,8 @@ public final class CopyCommand implements Callable<Integer> {
     all.add(target);
     try (Skerry skerry = new Connections(shell).open(all)) {
       FileSystem files = skerry.files();
-      Optional<FileStatus> into = Existing.into(files, target, sources.size());
-      Job job = new Job(shell, options, "copied");
+      Optional<FileStatus> into = OverwritePolicy.into(files, target, sources.size());
+      TransferJob job = new TransferJob(shell, options, "copied");
       RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
       for (RemotePath source : sources) {
         Target destination = Target.named(target).orEntry(into, source.name());
@@ -79,10 +79,10 @@ public final class CopyCommand implements Callable<Integer> {
   private static void copy(RemoteCopy copy, FileSystem files, RemotePath source, Target destination)
       throws IOException {
     if (destination.toString().equals(source.path())) {
-      throw Failure.of(source + " and " + destination + " are the same file");
+      throw CommandException.of(source + " and " + destination + " are the same file");
     }
     if (destination.toString().startsWith(source.path() + '/')) {
-      throw Failure.of(source + ": cannot be copied into itself");
+      throw CommandException.of(source + ": cannot be copied into itself");
     }
     copy.copy(Source.named(files.stat(source.path())), destination);
   }

@@ -1,6 +1,6 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -33,10 +33,10 @@ final class Download {
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-  private final Job job;
+  private final TransferJob job;
   private final FileSystem files;
 
-  Download(Job job, FileSystem files) {
+  Download(TransferJob job, FileSystem files) {
     this.job = job;
     this.files = files;
   }
@@ -50,13 +50,15 @@ final class Download {
     FileStatus source = found.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(Job.named(source.path(), target), source.size(), () -> file(found, target));
-      case SYMBOLIC_LINK -> job.link(Job.named(source.path(), target), () -> link(source, target));
+          job.file(
+              TransferJob.named(source.path(), target), source.size(), () -> file(found, target));
+      case SYMBOLIC_LINK ->
+          job.link(TransferJob.named(source.path(), target), () -> link(source, target));
       case DIRECTORY -> job.descend(() -> directory(found, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           job.other(
               () -> {
-                throw Failure.of(source.path() + ": is a special file; it is not copied");
+                throw CommandException.of(source.path() + ": is a special file; it is not copied");
               });
     }
   }
@@ -64,7 +66,7 @@ final class Download {
   private void directory(Source found, Path target) throws IOException {
     FileStatus source = found.status();
     if (!job.options().recursive()) {
-      throw Failure.of(source.path() + ": is a directory (use -r)");
+      throw CommandException.of(source.path() + ": is a directory (use -r)");
     }
     makeDirectory(source, target);
     job.directoryMade();
@@ -134,17 +136,17 @@ final class Download {
       total += n;
     }
     if (total != source.size()) {
-      throw Failure.of(
+      throw CommandException.of(
           source.path() + ": ended after " + total + " of " + source.size() + " bytes");
     }
   }
 
   private void checkFree(Path target) throws IOException {
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw Failure.of(target + ": Is a directory");
+      throw CommandException.of(target + ": Is a directory");
     }
     if (!job.options().force() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw Existing.refused(target.toString());
+      throw OverwritePolicy.refused(target.toString());
     }
   }
 

@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
@@ -38,9 +38,9 @@ public final class GetCommand implements Callable<Integer> {
       description = "Paths in the cluster, then a local one (default: here).")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public GetCommand(Shell shell) {
+  public GetCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -55,15 +55,15 @@ public final class GetCommand implements Callable<Integer> {
     Path target = shell.local(typed);
     boolean into = Files.isDirectory(target);
     if (!into && (sources.size() > 1 || typed.endsWith("/"))) {
-      throw Failure.of(typed + ": Not a directory");
+      throw CommandException.of(typed + ": Not a directory");
     }
     Path parent = target.getParent();
     if (!into && (parent == null || !Files.isDirectory(parent))) {
-      throw Failure.of(typed + ": No such file or directory");
+      throw CommandException.of(typed + ": No such file or directory");
     }
     try (Skerry skerry = new Connections(shell).open(sources)) {
       FileSystem files = skerry.files();
-      Job job = new Job(shell, options, "fetched");
+      TransferJob job = new TransferJob(shell, options, "fetched");
       Download download = new Download(job, files);
       for (RemotePath source : sources) {
         job.source(
@@ -78,7 +78,7 @@ public final class GetCommand implements Callable<Integer> {
   private static void get(Download download, FileSystem files, RemotePath source, Path target)
       throws IOException {
     if (source.isRoot()) {
-      throw Failure.of("/: name a namespace, for example /demo");
+      throw CommandException.of("/: name a namespace, for example /demo");
     }
     download.copy(Source.named(files.stat(source.path())), target);
   }

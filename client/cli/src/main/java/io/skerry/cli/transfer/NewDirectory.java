@@ -16,13 +16,13 @@ record NewDirectory(Target target, int mode, Optional<Instant> mtime) {
   private static final int OWNER_ALL = 0700;
 
   /// @return the directory that has the name
-  FileStatus make(Job job, FileSystem files) throws SkerryException {
+  FileStatus make(TransferJob job, FileSystem files) throws SkerryException {
     FileStatus there = makeOrFind(job, files);
     job.directoryMade();
     return there;
   }
 
-  private FileStatus makeOrFind(Job job, FileSystem files) throws SkerryException {
+  private FileStatus makeOrFind(TransferJob job, FileSystem files) throws SkerryException {
     FileStatus made;
     try {
       made = files.makeDirectory(target.pinned(), mode | OWNER_ALL);

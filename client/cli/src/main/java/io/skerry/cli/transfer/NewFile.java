@@ -52,7 +52,9 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
       writer.close();
       return total;
     } catch (SkerryException e) {
-      throw e.errorCode() == ErrorCode.ALREADY_EXISTS ? Existing.refused(target.toString()) : e;
+      throw e.errorCode() == ErrorCode.ALREADY_EXISTS
+          ? OverwritePolicy.refused(target.toString())
+          : e;
     }
   }
 

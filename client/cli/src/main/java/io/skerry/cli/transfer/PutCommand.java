@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -45,9 +45,9 @@ public final class PutCommand implements Callable<Integer> {
       description = "Local files, then a path in the cluster.")
   private List<String> paths = List.of();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public PutCommand(Shell shell) {
+  public PutCommand(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -57,8 +57,8 @@ public final class PutCommand implements Callable<Integer> {
     List<String> sources = paths.subList(0, paths.size() - 1);
     try (Skerry skerry = new Connections(shell).open(List.of(target))) {
       FileSystem files = skerry.files();
-      Optional<FileStatus> into = Existing.into(files, target, sources.size());
-      Job job = new Job(shell, options, "stored");
+      Optional<FileStatus> into = OverwritePolicy.into(files, target, sources.size());
+      TransferJob job = new TransferJob(shell, options, "stored");
       Upload upload = new Upload(job, files);
       for (String source : sources) {
         job.source(() -> put(upload, source, target, into));
@@ -76,31 +76,32 @@ public final class PutCommand implements Callable<Integer> {
     Target named = Target.named(target);
     if (typed.equals("-")) {
       if (into) {
-        throw Failure.of(target + ": Is a directory; standard input needs the name of a file");
+        throw CommandException.of(
+            target + ": Is a directory; standard input needs the name of a file");
       }
       upload.stream(System.in, named);
       return;
     }
     Path source = shell.local(typed);
     if (!Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
-      throw Failure.of(typed + ": No such file or directory");
+      throw CommandException.of(typed + ": No such file or directory");
     }
     boolean contentOnly = typed.equals(".") || typed.endsWith("/.");
     if (contentOnly && into) {
       if (!options.recursive()) {
-        throw Failure.of(typed + ": is a directory (use -r)");
+        throw CommandException.of(typed + ": is a directory (use -r)");
       }
       upload.content(source, named, directory.orElseThrow());
       return;
     }
     if (!into && target.directoryMeant() && !Files.isDirectory(source)) {
-      throw Failure.of(target + "/: No such file or directory");
+      throw CommandException.of(target + "/: No such file or directory");
     }
     String name =
         LocalEntry.name(source)
-            .orElseThrow(() -> Failure.of(typed + ": the name is not valid UTF-8"));
+            .orElseThrow(() -> CommandException.of(typed + ": the name is not valid UTF-8"));
     if (into && name.isEmpty()) {
-      throw Failure.of(typed + ": has no name to store it under; name the target");
+      throw CommandException.of(typed + ": has no name to store it under; name the target");
     }
     // With a slash at its end, a link means the directory that it leads to.
     boolean through = contentOnly || typed.endsWith("/");

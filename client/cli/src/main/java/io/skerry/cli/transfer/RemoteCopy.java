@@ -1,11 +1,11 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class RemoteCopy {
           ErrorCode.PERMISSION_DENIED,
           ErrorCode.NOT_PERMITTED);
 
-  private final Job job;
+  private final TransferJob job;
   private final FileSystem files;
   private final boolean preserve;
   private final boolean reflink;
@@ -35,7 +35,7 @@ final class RemoteCopy {
   private volatile long top;
 
   /// @param reflink whether content is shared instead of copied
-  RemoteCopy(Job job, FileSystem files, boolean preserve, boolean reflink) {
+  RemoteCopy(TransferJob job, FileSystem files, boolean preserve, boolean reflink) {
     this.reflink = reflink;
     this.job = job;
     this.files = files;
@@ -47,25 +47,27 @@ final class RemoteCopy {
     FileStatus source = found.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(Job.named(source.path(), target), source.size(), () -> file(found, target));
-      case SYMBOLIC_LINK -> job.link(Job.named(source.path(), target), () -> link(source, target));
+          job.file(
+              TransferJob.named(source.path(), target), source.size(), () -> file(found, target));
+      case SYMBOLIC_LINK ->
+          job.link(TransferJob.named(source.path(), target), () -> link(source, target));
       case DIRECTORY -> job.descend(() -> directory(found, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
-          job.link(Job.named(source.path(), target), () -> special(source, target));
+          job.link(TransferJob.named(source.path(), target), () -> special(source, target));
     }
   }
 
   private void directory(Source found, Target target) throws IOException {
     FileStatus source = found.status();
     if (!job.options().recursive()) {
-      throw Failure.of(source.path() + ": is a directory (use -r)");
+      throw CommandException.of(source.path() + ": is a directory (use -r)");
     }
     if (reflink && job.options().wholeTrees() && cloned(found, target)) {
       return;
     }
     // Behind a symbolic link the copy may lie in its source, and would grow without an end.
     if (found.directory().isPresent() && is(source, top, target)) {
-      throw Failure.of(source.path() + ": is the copy itself, and is left out");
+      throw CommandException.of(source.path() + ": is the copy itself, and is left out");
     }
     int mode = files.attributes().modeAlone(source);
     Optional<Instant> mtime = preserve ? Optional.of(source.mtime()) : Optional.empty();
@@ -100,18 +102,18 @@ final class RemoteCopy {
     }
   }
 
-  private FileStatus make(FileStatus source, Target target, Existing.Making make)
+  private FileStatus make(FileStatus source, Target target, OverwritePolicy.Making make)
       throws IOException {
     boolean force = job.options().force();
     // By another way the target may be the source itself, or what a link that is copied leads to.
     if (force && same(source, target)) {
       throw sameFile(source, target);
     }
-    return Existing.replace(files, target, force, make);
+    return OverwritePolicy.replace(files, target, force, make);
   }
 
-  private static Failure sameFile(FileStatus source, Target target) {
-    return Failure.of(source.path() + " and " + target + " are the same file");
+  private static CommandException sameFile(FileStatus source, Target target) {
+    return CommandException.of(source.path() + " and " + target + " are the same file");
   }
 
   /// Whether a file is this inode of the target's namespace: each has its own numbers.
@@ -129,7 +131,7 @@ final class RemoteCopy {
     try {
       return is(source, inode, target)
           || (source.isSymbolicLink()
-              && is(files.stat(source.path(), Links.FOLLOW), inode, target));
+              && is(files.stat(source.path(), LinkPolicy.FOLLOW), inode, target));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw e;

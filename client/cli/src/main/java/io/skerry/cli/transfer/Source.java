@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 ///
 /// @param directory inode of the one in which it was listed; empty if the caller has named it
 record Source(FileStatus status, OptionalLong directory) {
-  private static final int REPLACEMENTS_MAX = 8;
+  private static final int MAX_REPLACEMENTS = 8;
 
   /// @param status of the name itself, if that is a link
   static Source named(FileStatus status) {
@@ -49,7 +49,7 @@ record Source(FileStatus status, OptionalLong directory) {
   /// @param gone is what the caller is told: it has the path that he knows
   private FileReader successor(FileSystem files, SkerryException gone) throws SkerryException {
     String path = InodePath.of(status.path(), directory.orElseThrow()) + '/' + status.name();
-    for (int attempt = 0; attempt < REPLACEMENTS_MAX; attempt++) {
+    for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {
       try {
         FileStatus now = files.stat(path);
         if (!now.isRegular()) {

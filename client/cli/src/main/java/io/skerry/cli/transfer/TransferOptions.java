@@ -1,13 +1,13 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.util.List;
 import picocli.CommandLine.Option;
 
 /// The options that put, get and cp share.
 final class TransferOptions {
   private static final int PARALLEL = 16;
-  private static final int PARALLEL_MAX = 64;
+  private static final int MAX_PARALLEL = 64;
 
   @Option(
       names = {"-r", "-R", "--recursive"},
@@ -65,8 +65,8 @@ final class TransferOptions {
   }
 
   int parallel() {
-    if (parallel < 1 || parallel > PARALLEL_MAX) {
-      throw Failure.usage("--parallel must be between 1 and " + PARALLEL_MAX);
+    if (parallel < 1 || parallel > MAX_PARALLEL) {
+      throw CommandException.usage("--parallel must be between 1 and " + MAX_PARALLEL);
     }
     return parallel;
   }

@@ -1,6 +1,6 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -16,10 +16,10 @@ import java.util.Optional;
 final class Upload {
   private static final int BUFFER_BYTES = 256 * 1024;
 
-  private final Job job;
+  private final TransferJob job;
   private final FileSystem files;
 
-  Upload(Job job, FileSystem files) {
+  Upload(TransferJob job, FileSystem files) {
     this.job = job;
     this.files = files;
   }
@@ -32,8 +32,9 @@ final class Upload {
   private void dispatch(Path source, Target target) throws IOException {
     LocalEntry entry = LocalEntry.of(source);
     switch (entry.kind()) {
-      case REGULAR -> job.file(Job.named(source, target), entry.size(), () -> file(entry, target));
-      case LINK -> job.link(Job.named(source, target), () -> link(entry, target));
+      case REGULAR ->
+          job.file(TransferJob.named(source, target), entry.size(), () -> file(entry, target));
+      case LINK -> job.link(TransferJob.named(source, target), () -> link(entry, target));
       case DIRECTORY -> job.descend(() -> directory(entry, target));
       default -> job.problem(source + ": a " + entry.kind().words() + " cannot be stored");
     }
@@ -41,7 +42,7 @@ final class Upload {
 
   private void directory(LocalEntry entry, Target target) throws IOException {
     if (!job.options().recursive()) {
-      throw Failure.of(entry.path() + ": is a directory (use -r)");
+      throw CommandException.of(entry.path() + ": is a directory (use -r)");
     }
     FileStatus made =
         new NewDirectory(target, entry.mode(), Optional.of(entry.mtime())).make(job, files);
@@ -72,14 +73,14 @@ final class Upload {
     String to = Files.readSymbolicLink(entry.path()).toString();
     boolean force = job.options().force();
     FileStatus made =
-        Existing.replace(files, target, force, at -> files.createSymbolicLink(at, to));
+        OverwritePolicy.replace(files, target, force, at -> files.createSymbolicLink(at, to));
     target.setMtime(files, made, entry.mtime());
   }
 
   /// Stores what a stream brings until its end.
   void stream(InputStream in, Target target) {
     job.file(
-        Job.named("-", target),
+        TransferJob.named("-", target),
         0,
         () ->
             store(
@@ -109,7 +110,7 @@ final class Upload {
   private void checkUnchanged(LocalEntry before, long read) throws IOException {
     LocalEntry after = LocalEntry.of(before.path());
     if (read != before.size() || !after.mtime().equals(before.mtime())) {
-      throw Failure.of(before.path() + ": changed while it was read; store it again");
+      throw CommandException.of(before.path() + ": changed while it was read; store it again");
     }
   }
 }

@@ -30,9 +30,9 @@ class PhaseTest {
     Phase.Operation spoiling =
         (thread, count) -> {
           byte[] bytes = new byte[lengths[thread]];
-          Pattern.stamp(bytes, bytes.length, 7);
+          DataPattern.stamp(bytes, bytes.length, 7);
           bytes[bytes.length - 1] ^= (byte) count;
-          Pattern.check(bytes, bytes.length, 7);
+          DataPattern.check(bytes, bytes.length, 7);
           return true;
         };
 

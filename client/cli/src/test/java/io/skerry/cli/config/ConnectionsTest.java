@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.config.ClientFile;
+import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.Profile;
@@ -49,9 +49,10 @@ class ConnectionsTest {
         """);
   }
 
-  private Shell shell(Map<String, String> environment) {
+  private CommandContext shell(Map<String, String> environment) {
     Terminal silent = new Terminal(new ByteArrayOutputStream(), new ByteArrayOutputStream(), false);
-    return new Shell(new Globals(), silent, environment, home, home, Optional.empty());
+    return new CommandContext(
+        new GlobalOptions(), silent, environment, home, home, Optional.empty());
   }
 
   private Profile select(Map<String, String> environment, Optional<String> named) {
@@ -77,12 +78,12 @@ class ConnectionsTest {
 
   @Test
   void sameNameAtTwoClustersMeansTwoIdentities() {
-    Path folder = home.resolve(".config/skerry");
+    Path dir = home.resolve(".config/skerry");
     Identity prod = select(Map.of(), Optional.of("prod")).identityOrFail(Optional.empty());
     Identity test = select(Map.of(), Optional.of("test")).identityOrFail(Optional.of("alice"));
 
-    assertEquals(folder.resolve("p/c.pem"), prod.certificate());
-    assertEquals(folder.resolve("t/c.pem"), test.certificate());
+    assertEquals(dir.resolve("p/c.pem"), prod.certificate());
+    assertEquals(dir.resolve("t/c.pem"), test.certificate());
   }
 
   @Test
@@ -114,7 +115,7 @@ class ConnectionsTest {
   @Test
   void anExplicitDirectoryNeverFallsBackToAnotherCluster() throws IOException {
     Map<String, String> environment = Map.of("SKERRY_DIR", home.toString());
-    assertThrows(Failure.class, () -> select(environment, Optional.empty()));
+    assertThrows(CommandException.class, () -> select(environment, Optional.empty()));
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Files.writeString(
           home.resolve("cluster.yaml"),
@@ -122,7 +123,8 @@ class ConnectionsTest {
       assertEquals("local", select(environment, Optional.empty()).name());
     }
     Files.writeString(home.resolve("cluster.yaml"), "cluster: local\nservers: [\"127.0.0.1:5\"]\n");
-    Failure stopped = assertThrows(Failure.class, () -> select(environment, Optional.empty()));
+    CommandException stopped =
+        assertThrows(CommandException.class, () -> select(environment, Optional.empty()));
     assertTrue(stopped.line().contains("not running"), stopped.line());
   }
 
@@ -146,18 +148,17 @@ class ConnectionsTest {
   void aLocalClusterOfSomebodyElseCountsOnlyIfItIsNamed() throws IOException {
     assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "needs root");
     runLocalCluster();
-    Path folder = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
+    Path dir = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
 
-    assertThrows(Failure.class, () -> select(Map.of(), Optional.empty()));
+    assertThrows(CommandException.class, () -> select(Map.of(), Optional.empty()));
     assertEquals("prod", select(Map.of(), Optional.of("prod")).name());
     assertEquals("skerry-1", select(Map.of("SUDO_UID", "4711"), Optional.empty()).name());
-    assertEquals(
-        "skerry-1", select(Map.of("SKERRY_DIR", folder.toString()), Optional.empty()).name());
+    assertEquals("skerry-1", select(Map.of("SKERRY_DIR", dir.toString()), Optional.empty()).name());
   }
 
   @Test
   void joiningAgainTakesTheServersOfToday() throws IOException {
-    ClientFile file = ClientFile.of(shell(Map.of()).surroundings());
+    ClientConfigFile file = ClientConfigFile.of(shell(Map.of()).surroundings());
     Files.writeString(file.path(), file.with("prod", List.of("n:1"), "bob", home.resolve("b")));
 
     assertEquals(List.of("n:1"), select(Map.of(), Optional.empty()).servers());
@@ -178,11 +179,11 @@ class ConnectionsTest {
 
   @Test
   void joiningAnotherClusterKeepsWhatIsThere() throws IOException {
-    Shell shell = shell(Map.of());
+    CommandContext shell = shell(Map.of());
     String text =
-        ClientFile.of(shell.surroundings())
+        ClientConfigFile.of(shell.surroundings())
             .with("new", List.of("n:1"), "alice", home.resolve("identity"));
-    Files.writeString(ClientFile.of(shell.surroundings()).path(), text);
+    Files.writeString(ClientConfigFile.of(shell.surroundings()).path(), text);
 
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
     Identity joined = select(Map.of(), Optional.of("new")).identityOrFail(Optional.empty());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -55,12 +55,12 @@ class RemotePathTest {
         "/demo/a\0b"
       })
   void whatIsNoPathIsRefused(String text) {
-    assertThrows(Failure.class, () -> RemotePath.parse(text));
+    assertThrows(CommandException.class, () -> RemotePath.parse(text));
   }
 
   @Test
   void longNamesCountBytesNotCharacters() {
-    assertThrows(Failure.class, () -> RemotePath.parse("/demo/" + "\u00e9".repeat(128)));
-    assertThrows(Failure.class, () -> RemotePath.parse("/demo" + "/abcdefgh".repeat(500)));
+    assertThrows(CommandException.class, () -> RemotePath.parse("/demo/" + "\u00e9".repeat(128)));
+    assertThrows(CommandException.class, () -> RemotePath.parse("/demo" + "/abcdefgh".repeat(500)));
   }
 }

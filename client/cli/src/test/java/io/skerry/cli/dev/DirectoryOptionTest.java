@@ -2,10 +2,10 @@ package io.skerry.cli.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.config.LocalFile;
+import io.skerry.client.config.LocalClusterFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -21,34 +21,34 @@ final class DirectoryOptionTest {
   @Test
   void variableNamesTheFolderOfAClusterThatIsStillToBeMade() {
     Path wanted = here.resolve("elsewhere");
-    assertEquals(wanted, folder(Map.of("SKERRY_DIR", wanted.toString()), Optional.empty()));
+    assertEquals(wanted, dir(Map.of("SKERRY_DIR", wanted.toString()), Optional.empty()));
   }
 
   @Test
   void optionWinsOverVariable() {
     Map<String, String> variables = Map.of("SKERRY_DIR", here.resolve("elsewhere").toString());
-    assertEquals(here.resolve("asked"), folder(variables, Optional.of("asked")));
+    assertEquals(here.resolve("asked"), dir(variables, Optional.of("asked")));
   }
 
   @Test
   void nearestClusterUpwardsIsFoundElseOneIsMadeHere() throws IOException {
-    assertEquals(here.resolve(LocalFile.FOLDER), folder(Map.of(), Optional.empty()));
-    Path above = Files.createDirectories(here.resolve(LocalFile.FOLDER));
-    Files.createFile(above.resolve(LocalFile.FILE));
+    assertEquals(here.resolve(LocalClusterFile.DIR), dir(Map.of(), Optional.empty()));
+    Path above = Files.createDirectories(here.resolve(LocalClusterFile.DIR));
+    Files.createFile(above.resolve(LocalClusterFile.FILE));
     assertEquals(
-        above, folder(Map.of(), Optional.empty(), Files.createDirectory(here.resolve("below"))));
+        above, dir(Map.of(), Optional.empty(), Files.createDirectory(here.resolve("below"))));
   }
 
-  private Path folder(Map<String, String> variables, Optional<String> option) {
-    return folder(variables, option, here);
+  private Path dir(Map<String, String> variables, Optional<String> option) {
+    return dir(variables, option, here);
   }
 
-  private static Path folder(
-      Map<String, String> variables, Optional<String> option, Path directory) {
+  private static Path dir(Map<String, String> variables, Optional<String> option, Path directory) {
     Terminal terminal =
         new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false);
-    Shell shell =
-        new Shell(new Globals(), terminal, variables, directory, directory, Optional.empty());
-    return DirectoryOption.cluster(shell, option).layout().folder();
+    CommandContext shell =
+        new CommandContext(
+            new GlobalOptions(), terminal, variables, directory, directory, Optional.empty());
+    return DirectoryOption.cluster(shell, option).layout().dir();
   }
 }

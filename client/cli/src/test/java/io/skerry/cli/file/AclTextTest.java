@@ -3,7 +3,7 @@ package io.skerry.cli.file;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import java.util.HashSet;
@@ -43,7 +43,7 @@ class AclTextTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "bob:rw-", "user:bob", "mask:bob:r", "user:bob:rwq", "x::r"})
   void anythingElseIsAUsageError(String text) {
-    assertThrows(Failure.class, () -> AclText.parse(text, true));
+    assertThrows(CommandException.class, () -> AclText.parse(text, true));
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.skerry.cli.file;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +40,6 @@ class ModeChangeTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "8", "07777777", "u", "u+q", "x+r", "u+r,", "rw"})
   void whatIsNoModeIsRefused(String text) {
-    assertThrows(Failure.class, () -> ModeChange.parse(text));
+    assertThrows(CommandException.class, () -> ModeChange.parse(text));
   }
 }

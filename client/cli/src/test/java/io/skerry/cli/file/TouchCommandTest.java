@@ -3,7 +3,7 @@ package io.skerry.cli.file;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -22,6 +22,6 @@ class TouchCommandTest {
 
   @Test
   void whatIsNoTimeIsRefused() {
-    assertThrows(Failure.class, () -> TouchCommand.time("2026-13-01"));
+    assertThrows(CommandException.class, () -> TouchCommand.time("2026-13-01"));
   }
 }

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class HugePagesTest {
   private static final String TUNABLES = "GLIBC_TUNABLES";
 
-  @TempDir Path folder = Path.of("");
+  @TempDir Path dir = Path.of("");
 
   @Test
   void theyAreAskedForOnlyWhereTheMachineHasThem() throws IOException {
-    Path setting = folder.resolve("enabled");
+    Path setting = dir.resolve("enabled");
     assertFalse(HugePages.of(setting).offered());
     assertTrue(HugePages.of(Files.writeString(setting, "always [madvise] never\n")).offered());
 
@@ -55,15 +55,15 @@ final class HugePagesTest {
 
   /// What the launcher gives to Java: the tunables, then the arguments.
   private List<String> launched(ServerRole role, Map<String, String> variables) throws IOException {
-    Path release = Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25\"\n");
-    Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
+    Path release = Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"25\"\n");
+    Path java = Files.createDirectories(dir.resolve("bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$GLIBC_TUNABLES\" \"$@\"\n");
     assertTrue(java.toFile().setExecutable(true));
     String launcher = "../../deploy/src/dist/bin/skerry";
     ProcessBuilder builder =
         new ProcessBuilder("sh", launcher, "server", role.word(), "--config", release.toString());
     builder.environment().keySet().retainAll(List.of("PATH"));
-    builder.environment().put("SKERRY_JAVA", folder.toString());
+    builder.environment().put("SKERRY_JAVA", dir.toString());
     builder.environment().putAll(variables);
     try (var output = builder.start().inputReader()) {
       return output.lines().toList();

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,7 @@ import picocli.CommandLine;
 /// What `skerry node simulate` asks the planners. Its nodes s1 to s6 stand at three sites in turn.
 class NodeSimulateTest {
   private static Map<String, Object> spec(String options) throws IOException {
-    Shell shell = Shell.ofProcess();
+    CommandContext shell = CommandContext.ofProcess();
     NodeSimulate command = new NodeSimulate(shell);
     new CommandLine(command)
         .addMixin("globals", shell.globals())
@@ -61,7 +61,8 @@ class NodeSimulateTest {
     "--bound site1=1 --add 1 --site site2, get nothing"
   })
   void whatMakesNoSenseIsRefused(String options, String words) {
-    String message = String.valueOf(assertThrows(Failure.class, () -> spec(options)).getMessage());
+    String message =
+        String.valueOf(assertThrows(CommandException.class, () -> spec(options)).getMessage());
 
     assertTrue(message.contains(words), message);
   }

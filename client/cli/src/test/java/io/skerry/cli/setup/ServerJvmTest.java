@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Globals;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class ServerJvmTest {
 
   private Path jars = Path.of("");
   private Path cache = Path.of("");
-  private Shell shell = shell(home);
+  private CommandContext shell = shell(home);
 
   @BeforeEach
   void distribution() throws IOException {
@@ -106,8 +106,9 @@ final class ServerJvmTest {
 
   @Test
   void missingRoleIsRefusedByName() {
-    Failure failure =
-        assertThrows(Failure.class, () -> ServerJvm.command(shell, ServerRole.METADATA, List.of()));
+    CommandException failure =
+        assertThrows(
+            CommandException.class, () -> ServerJvm.command(shell, ServerRole.METADATA, List.of()));
     assertTrue(failure.line().contains("metadata"), failure.line());
   }
 
@@ -115,10 +116,11 @@ final class ServerJvmTest {
     return ServerJvm.command(shell.with(ServerJvm.OPTIONS, options), ServerRole.STORAGE, List.of());
   }
 
-  private static Shell shell(Path home) {
+  private static CommandContext shell(Path home) {
     Terminal terminal =
         new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false);
-    return new Shell(new Globals(), terminal, Map.of(), home, home, Optional.of(home));
+    return new CommandContext(
+        new GlobalOptions(), terminal, Map.of(), home, home, Optional.of(home));
   }
 
   private List<String> command() {

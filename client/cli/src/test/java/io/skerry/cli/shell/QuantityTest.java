@@ -24,7 +24,8 @@ class QuantityTest {
   @ValueSource(strings = {"", "x", "-1", "1Q", "K", "NaN"})
   void whatIsNoSizeIsWrongUse(String text) {
     assertEquals(
-        ExitCode.USAGE, assertThrows(Failure.class, () -> Quantity.bytes(text)).exitCode());
+        ExitCode.USAGE,
+        assertThrows(CommandException.class, () -> Quantity.bytes(text)).exitCode());
   }
 
   @ParameterizedTest
@@ -36,6 +37,6 @@ class QuantityTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "7", "d", "-1d", "1w", "1.5h", "500ms", "99999999999d"})
   void whatIsNoTimeIsRefused(String text) {
-    assertThrows(Failure.class, () -> Quantity.duration(text));
+    assertThrows(CommandException.class, () -> Quantity.duration(text));
   }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalEntryTest {
-  @TempDir Path folder = Path.of("");
+  @TempDir Path dir = Path.of("");
 
   @Test
   void modeAndTimeAreReadAsTheyWereSet() throws IOException {
-    Path file = Files.writeString(folder.resolve("f"), "abc");
+    Path file = Files.writeString(dir.resolve("f"), "abc");
     Instant time = Instant.parse("2020-02-03T04:05:06.123456789Z");
     LocalEntry.set(file, 04751, time, false);
 
@@ -29,15 +29,14 @@ class LocalEntryTest {
 
   @Test
   void linksAreLinksWhateverTheyPointTo() throws IOException {
-    Path link = Files.createSymbolicLink(folder.resolve("l"), Path.of("nowhere"));
+    Path link = Files.createSymbolicLink(dir.resolve("l"), Path.of("nowhere"));
 
     assertEquals(LocalEntry.Kind.LINK, LocalEntry.of(link).kind());
-    assertEquals(LocalEntry.Kind.DIRECTORY, LocalEntry.of(folder).kind());
+    assertEquals(LocalEntry.Kind.DIRECTORY, LocalEntry.of(dir).kind());
   }
 
   @Test
   void namesOfAllScriptsAreKept() {
-    assertEquals(
-        Optional.of("gr\u00fc\u00dfe"), LocalEntry.name(folder.resolve("gr\u00fc\u00dfe")));
+    assertEquals(Optional.of("gr\u00fc\u00dfe"), LocalEntry.name(dir.resolve("gr\u00fc\u00dfe")));
   }
 }

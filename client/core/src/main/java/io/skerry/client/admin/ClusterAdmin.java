@@ -22,7 +22,7 @@ public interface ClusterAdmin {
   ///
   /// @param found told of each finding at once
   /// @return rows that were looked at
-  long examine(Consumer<CheckFinding> found) throws SkerryException;
+  long examine(Consumer<FsckFinding> found) throws SkerryException;
 
   /// Names the files of which something cannot be read: it lies only on storage nodes that are
   /// down, or no good copy is known. By what the metadata says; nothing is read. For
@@ -31,7 +31,7 @@ public interface ClusterAdmin {
   /// @param without storage nodes that count as down, too: their names, or `site/SITE`
   /// @param found told at once, for each name of such a file
   /// @return rows that were looked at
-  long examineContents(List<String> without, Consumer<CheckFinding> found) throws SkerryException;
+  long examineContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException;
 
   /// Nodes, Raft groups and placement groups.
   ClusterDescription describe() throws SkerryException;
@@ -66,12 +66,12 @@ public interface ClusterAdmin {
   /// in use, but clones share those contents no more.
   ///
   /// @return bytes that this concerns at most; 0: there is nothing to do
-  long startRecoding(String namespace) throws SkerryException;
+  long startTranscode(String namespace) throws SkerryException;
 
   /// Leaves the rest as it is.
   ///
   /// @return bytes that were left at the last count; 0: it was not under way
-  long stopRecoding(String namespace) throws SkerryException;
+  long stopTranscode(String namespace) throws SkerryException;
 
   /// Gives a role in a namespace instead of the one before; its owners may, too. Of the roles that
   /// fit somebody the highest counts, and at first everybody is a writer. What is taken away is

@@ -75,7 +75,7 @@ public record ClusterDescription(
   /// @param stripe number that all groups have which hold fragments of the same chunks; 0: it holds
   ///   whole chunks
   public record PlacementGroup(
-      int id, int epoch, List<Integer> nodes, List<String> states, int copies, int stripe) {
+      int id, int epoch, List<Integer> nodes, List<String> states, int replicas, int stripe) {
     public PlacementGroup {
       nodes = List.copyOf(nodes);
       states = List.copyOf(states);

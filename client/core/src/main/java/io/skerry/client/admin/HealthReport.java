@@ -5,8 +5,8 @@ import java.util.List;
 /// Whether the cluster keeps its promises now, and what does not.
 ///
 /// @param status ok, degraded or failed
-/// @param debts copies that policy asks for and that are not there yet
-/// @param divergent replicas that differ; anything but 0 is a defect
+/// @param missingReplicas copies that policy asks for and that are not there yet
+/// @param inconsistent replicas that differ; anything but 0 is a defect
 /// @param activities what the cluster does although nothing is wrong, such as moving data to
 ///   emptier nodes; a line each
 /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
@@ -14,8 +14,8 @@ import java.util.List;
 public record HealthReport(
     String status,
     List<Problem> problems,
-    long debts,
-    long divergent,
+    long missingReplicas,
+    long inconsistent,
     List<String> activities,
     List<String> warnings) {
   public HealthReport {

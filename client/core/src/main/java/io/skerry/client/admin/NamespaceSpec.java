@@ -1,7 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.types.Compression;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -20,13 +20,13 @@ public record NamespaceSpec(
     String owner,
     String group,
     int mode,
-    int copies,
-    int minCopies,
+    int replicas,
+    int minReplicas,
     int blockBytes,
     int chunkBytes,
     OptionalInt inlineBytes,
     Optional<Compression> compression,
-    SiteCopies sites,
+    SiteReplicas sites,
     boolean ownGroup) {
 
   public static NamespaceSpec of(String name) {
@@ -41,7 +41,7 @@ public record NamespaceSpec(
         0,
         OptionalInt.empty(),
         Optional.empty(),
-        SiteCopies.ANYWHERE,
+        SiteReplicas.ANYWHERE,
         false);
   }
 
@@ -57,11 +57,11 @@ public record NamespaceSpec(
     return with(it -> it.mode = value);
   }
 
-  public NamespaceSpec withCopies(int wanted, int toWaitFor) {
+  public NamespaceSpec withReplicas(int wanted, int toWaitFor) {
     return with(
         it -> {
-          it.copies = wanted;
-          it.minCopies = toWaitFor;
+          it.replicas = wanted;
+          it.minReplicas = toWaitFor;
         });
   }
 
@@ -84,7 +84,7 @@ public record NamespaceSpec(
 
   /// Binds contents to sites: no copy is ever made elsewhere, not in repair either. Says how many
   /// copies there are, too.
-  public NamespaceSpec withSites(SiteCopies value) {
+  public NamespaceSpec withSites(SiteReplicas value) {
     return with(it -> it.sites = value);
   }
 
@@ -102,8 +102,8 @@ public record NamespaceSpec(
         it.owner,
         it.group,
         it.mode,
-        it.copies,
-        it.minCopies,
+        it.replicas,
+        it.minReplicas,
         it.blockBytes,
         it.chunkBytes,
         it.inlineBytes,
@@ -118,13 +118,13 @@ public record NamespaceSpec(
     private String owner = owner();
     private String group = group();
     private int mode = mode();
-    private int copies = copies();
-    private int minCopies = minCopies();
+    private int replicas = replicas();
+    private int minReplicas = minReplicas();
     private int blockBytes = blockBytes();
     private int chunkBytes = chunkBytes();
     private OptionalInt inlineBytes = inlineBytes();
     private Optional<Compression> compression = compression();
-    private SiteCopies sites = sites();
+    private SiteReplicas sites = sites();
     private boolean ownGroup = ownGroup();
   }
 }

@@ -1,9 +1,9 @@
 package io.skerry.client.admin;
 
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.Optional;
 /// @param homeSite where its metadata is led if that is possible; empty: anywhere
 /// @param voters configured voters of its metadata group; empty if it uses the cluster's voters
 /// @param codedBytes contents that lie in fragments now; told in listings only
-/// @param recodingBytes left to recode at the last count; 0: that is not under way; told in
+/// @param transcodeBytes left to recode at the last count; 0: that is not under way; told in
 ///   listings only
 /// @param sites where the copies lie
 /// @param roles by `everybody`, `user:NAME` and `group:NAME`
@@ -33,8 +33,8 @@ public record NamespaceStatus(
     String group,
     int mode,
     int metadataGroup,
-    int copies,
-    int minCopies,
+    int replicas,
+    int minReplicas,
     int blockBytes,
     int chunkBytes,
     int inlineBytes,
@@ -42,11 +42,11 @@ public record NamespaceStatus(
     long quotaInodes,
     long trashSeconds,
     Compression compression,
-    Optional<Coding> coding,
+    Optional<ErasureScheme> coding,
     long codingAfterSeconds,
     String homeSite,
     List<String> voters,
     long codedBytes,
-    long recodingBytes,
-    SiteCopies sites,
+    long transcodeBytes,
+    SiteReplicas sites,
     Map<String, NamespaceRole> roles) {}

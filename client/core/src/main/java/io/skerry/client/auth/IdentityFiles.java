@@ -15,11 +15,9 @@ import java.util.function.Supplier;
 /// The three PEM files of an identity, as joining wrote them.
 public record IdentityFiles(Path certificate, Path key, Path authority) {
   /// Under their usual names in one folder.
-  public static IdentityFiles in(Path folder) {
+  public static IdentityFiles in(Path dir) {
     return new IdentityFiles(
-        folder.resolve("certificate.pem"),
-        folder.resolve("key.pem"),
-        folder.resolve("authority.pem"));
+        dir.resolve("certificate.pem"), dir.resolve("key.pem"), dir.resolve("authority.pem"));
   }
 
   /// Returns a source that rereads the files on each call and switches to a new certificate if it
@@ -27,7 +25,7 @@ public record IdentityFiles(Path certificate, Path key, Path authority) {
   ///
   /// @param initial the credentials in use now
   public Supplier<MutualTls> reloading(MutualTls initial) {
-    return new JoinedAgain(this, initial)::look;
+    return new IdentityReloader(this, initial)::look;
   }
 
   /// Loads the credentials.

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// Acting for a user by an access token. The certificate that the token is exchanged for ends
 /// within an hour; clients ask here for the present one, which is renewed at half its life.
 public final class TokenLogin {
-  private static final Duration RENEWAL_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(10);
 
   /// A refusal is mostly for good, but a server's clock may have been wrong.
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
@@ -126,7 +126,7 @@ public final class TokenLogin {
   private void exchange(AccessToken token) {
     refusedUntilNanos.values().removeIf(until -> until - System.nanoTime() <= 0);
     try {
-      take(TokenCertificate.of(token, RENEWAL_PATIENCE));
+      take(TokenCertificate.of(token, RENEWAL_TIMEOUT));
     } catch (SkerryException e) {
       // Calls fail with the service's words as soon as the old certificate is refused.
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {

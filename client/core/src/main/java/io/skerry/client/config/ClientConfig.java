@@ -60,11 +60,11 @@ public record ClientConfig(
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int PARALLELISM = 4;
   private static final long MEMORY_BYTES = 64L << 20;
-  private static final long MEMORY_BYTES_MIN = 4L << 20;
-  private static final long METADATA_CACHE_BYTES_MIN = 1L << 20;
+  private static final long MIN_MEMORY_BYTES = 4L << 20;
+  private static final long MIN_METADATA_CACHE_BYTES = 1L << 20;
 
   /// A third of what a removed right may live on.
-  public static final Duration METADATA_STALENESS_MAX = Duration.ofSeconds(20);
+  public static final Duration MAX_METADATA_STALENESS = Duration.ofSeconds(20);
 
   public ClientConfig {
     servers = List.copyOf(servers);
@@ -77,17 +77,17 @@ public record ClientConfig(
     if (parallelism < 1 || parallelism > 64) {
       throw new IllegalArgumentException("parallelism " + parallelism + " is not in 1..64");
     }
-    if (memoryBytes < MEMORY_BYTES_MIN) {
+    if (memoryBytes < MIN_MEMORY_BYTES) {
       throw new IllegalArgumentException(
-          "memoryBytes " + memoryBytes + " is below " + MEMORY_BYTES_MIN);
+          "memoryBytes " + memoryBytes + " is below " + MIN_MEMORY_BYTES);
     }
     if (metadataCacheBytes < 0
-        || (metadataCacheBytes > 0 && metadataCacheBytes < METADATA_CACHE_BYTES_MIN)) {
+        || (metadataCacheBytes > 0 && metadataCacheBytes < MIN_METADATA_CACHE_BYTES)) {
       throw new IllegalArgumentException(
           "metadataCacheBytes "
               + metadataCacheBytes
               + " is neither 0 nor at least "
-              + METADATA_CACHE_BYTES_MIN);
+              + MIN_METADATA_CACHE_BYTES);
     }
     if (blockCacheBytes < 0) {
       throw new IllegalArgumentException("blockCacheBytes " + blockCacheBytes + " is negative");
@@ -96,13 +96,13 @@ public record ClientConfig(
       throw new IllegalArgumentException("followerReads needs metadataCacheBytes");
     }
     if (metadataStaleness.isNegative()
-        || metadataStaleness.compareTo(METADATA_STALENESS_MAX) > 0
+        || metadataStaleness.compareTo(MAX_METADATA_STALENESS) > 0
         || (!metadataStaleness.isZero() && metadataCacheBytes == 0)) {
       throw new IllegalArgumentException(
           "metadataStaleness "
               + metadataStaleness
               + " must be between 0 and "
-              + METADATA_STALENESS_MAX
+              + MAX_METADATA_STALENESS
               + ", and needs metadataCacheBytes");
     }
   }
@@ -130,7 +130,7 @@ public record ClientConfig(
   }
 
   private static long memoryBytesFor(long heapBytes) {
-    return heapBytes >= 3 * MEMORY_BYTES ? MEMORY_BYTES : Math.max(MEMORY_BYTES_MIN, heapBytes / 4);
+    return heapBytes >= 3 * MEMORY_BYTES ? MEMORY_BYTES : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
   }
 
   /// The defaults for a program that acts by an access token. Its certificates are renewed while it
@@ -144,9 +144,9 @@ public record ClientConfig(
   /// joining wrote them. The certificate names the cluster.
   ///
   /// @throws SkerryException if a file is missing or cannot be used, with a message that names it
-  public static ClientConfig ofIdentity(Path folder, List<String> servers) throws SkerryException {
+  public static ClientConfig ofIdentity(Path dir, List<String> servers) throws SkerryException {
     try {
-      IdentityFiles files = IdentityFiles.in(folder);
+      IdentityFiles files = IdentityFiles.in(dir);
       MutualTls tls = files.read();
       PeerIdentity identity =
           PeerIdentity.of(tls.chain().get(0))
@@ -154,7 +154,7 @@ public record ClientConfig(
       return of(identity.cluster(), servers, tls).withIdentityFiles(files);
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
-          ErrorCode.UNAUTHENTICATED, "", "identity " + folder + ": " + e.getMessage(), e);
+          ErrorCode.UNAUTHENTICATED, "", "identity " + dir + ": " + e.getMessage(), e);
     }
   }
 

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 /// @param directory is made if it does not exist
 /// @param bytes that it may take, 64 MiB at least; the longest unread goes first
 public record ContentCache(Path directory, long bytes) {
-  private static final long BYTES_MIN = 64L << 20;
+  private static final long MIN_BYTES = 64L << 20;
 
   public ContentCache {
-    if (bytes < BYTES_MIN) {
+    if (bytes < MIN_BYTES) {
       throw new IllegalArgumentException(
-          "a content cache of " + bytes + " bytes is smaller than " + BYTES_MIN);
+          "a content cache of " + bytes + " bytes is smaller than " + MIN_BYTES);
     }
   }
 }

@@ -17,11 +17,9 @@ import java.util.List;
 public record Identity(Path certificate, Path key, Path authority) {
 
   /// The three files under their usual names in one folder.
-  public static Identity in(Path folder) {
+  public static Identity in(Path dir) {
     return new Identity(
-        folder.resolve("certificate.pem"),
-        folder.resolve("key.pem"),
-        folder.resolve("authority.pem"));
+        dir.resolve("certificate.pem"), dir.resolve("key.pem"), dir.resolve("authority.pem"));
   }
 
   /// Reads the files.

@@ -83,7 +83,7 @@ public record Profile(
   public ClientConfig clientConfig(Optional<String> asked) {
     Identity files = identityOrFail(asked);
     MutualTls tls = files.load();
-    LeaderHints kept = hints.<LeaderHints>map(HintFile::new).orElseGet(LeaderHints::inMemory);
+    LeaderHints kept = hints.<LeaderHints>map(LeaderHintFile::new).orElseGet(LeaderHints::inMemory);
     ClientConfig config =
         ClientConfig.of(Identity.cluster(tls), servers, tls)
             .withIdentityFiles(
@@ -100,7 +100,7 @@ public record Profile(
   /// Returns the configured metadata servers and those discovered since, as host:port.
   public List<String> knownServers() {
     Stream<String> discovered =
-        hints.stream().flatMap(file -> new HintFile(file).servers().addresses().stream());
+        hints.stream().flatMap(file -> new LeaderHintFile(file).servers().addresses().stream());
     return Stream.concat(servers.stream(), discovered).distinct().toList();
   }
 
@@ -109,16 +109,16 @@ public record Profile(
   }
 
   /// Reads the mapping `identities` of either kind of file; relative paths start at this folder.
-  static SortedMap<String, Identity> identities(Yaml section, Path folder) {
+  static SortedMap<String, Identity> identities(Yaml section, Path dir) {
     SortedMap<String, Identity> identities = new TreeMap<>();
     for (String name : section.values().keySet()) {
       Yaml one = section.section(name).onlyKeys(ClientKey.Section.IDENTITY.keys());
       identities.put(
           name,
           new Identity(
-              folder.resolve(one.textOrFail("certificate")),
-              folder.resolve(one.textOrFail("key")),
-              folder.resolve(one.textOrFail("ca"))));
+              dir.resolve(one.textOrFail("certificate")),
+              dir.resolve(one.textOrFail("key")),
+              dir.resolve(one.textOrFail("ca"))));
     }
     return identities;
   }

@@ -12,20 +12,20 @@ public final class Profiles {
   private static final Pattern ADDRESSES =
       Pattern.compile("[^:,]+:[0-9]{1,5}(,[^:,]+:[0-9]{1,5})*");
 
-  private final Surroundings surroundings;
+  private final ProcessEnvironment environment;
 
-  public Profiles(Surroundings surroundings) {
-    this.surroundings = surroundings;
+  public Profiles(ProcessEnvironment environment) {
+    this.environment = environment;
   }
 
   /// The cluster of this name, or at these addresses, host:port[,host:port].
   public Profile named(String wanted) {
-    ClientFile file = ClientFile.of(surroundings);
+    ClientConfigFile file = ClientConfigFile.of(environment);
     Optional<Profile> profile = file.profile(wanted, hints(wanted));
     if (profile.isPresent()) {
       return profile.get();
     }
-    Optional<Profile> local = LocalFile.of(surroundings).map(LocalFile::profile);
+    Optional<Profile> local = LocalClusterFile.of(environment).map(LocalClusterFile::profile);
     if (local.isPresent() && local.get().name().equals(wanted)) {
       return local.get();
     }
@@ -38,14 +38,14 @@ public final class Profiles {
 
   /// The one that the configuration file uses when none is named.
   public Profile preset() {
-    ClientFile file = ClientFile.of(surroundings);
+    ClientConfigFile file = ClientConfigFile.of(environment);
     String name = file.defaultProfile().orElseThrow(() -> new ConfigurationException(NONE));
     return file.profile(name, hints(name))
         .orElseThrow(
             () -> new ConfigurationException(file.path() + ": no cluster \"" + name + "\" in it"));
   }
 
-  private Profile byAddress(ClientFile file, List<String> servers, Optional<Profile> local) {
+  private Profile byAddress(ClientConfigFile file, List<String> servers, Optional<Profile> local) {
     if (local.isPresent() && local.get().servers().containsAll(servers)) {
       // Only the named ones are asked, as when somebody wants to know what one of them says.
       return local.get().withServers(servers);
@@ -63,19 +63,19 @@ public final class Profiles {
   }
 
   private Path hints(String profile) {
-    return folder().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
+    return dir().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
   }
 
   /// Where contents are kept if nobody says another place.
   public Path contentCache() {
-    return folder().resolve(ClientFile.CONTENT_FOLDER);
+    return dir().resolve(ClientConfigFile.CONTENT_DIR);
   }
 
-  private Path folder() {
-    return surroundings
+  private Path dir() {
+    return environment
         .variable("XDG_CACHE_HOME")
         .map(Path::of)
-        .orElseGet(() -> surroundings.home().resolve(".cache"))
+        .orElseGet(() -> environment.home().resolve(".cache"))
         .resolve("skerry");
   }
 }

@@ -11,7 +11,7 @@ public final class TokenAccess {
   /// The variable of the environment that holds a token.
   public static final String VARIABLE = "SKERRY_TOKEN";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private TokenAccess() {}
 
@@ -20,12 +20,12 @@ public final class TokenAccess {
   ///
   /// @param cluster as the user named it; empty: the token's
   public static Optional<ClientConfig> of(
-      Surroundings surroundings, Optional<String> identity, Optional<String> cluster) {
+      ProcessEnvironment environment, Optional<String> identity, Optional<String> cluster) {
     return identity.isPresent()
         ? Optional.empty()
-        : surroundings
+        : environment
             .variable(VARIABLE)
-            .map(token -> config(VARIABLE, token, cluster, surroundings));
+            .map(token -> config(VARIABLE, token, cluster, environment));
   }
 
   /// How to connect by a token. A cluster that was named is asked at its own servers, so that a
@@ -33,13 +33,13 @@ public final class TokenAccess {
   ///
   /// @param source where the token comes from, for messages
   public static ClientConfig config(
-      String source, String token, Optional<String> cluster, Surroundings surroundings) {
+      String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {
-      TokenLogin login = TokenLogin.begin(token, PATIENCE);
+      TokenLogin login = TokenLogin.begin(token, TIMEOUT);
       ClientConfig config = ClientConfig.ofToken(login);
       return cluster
           .filter(named -> !named.equals(login.cluster()))
-          .map(named -> config.withServers(new Profiles(surroundings).named(named).servers()))
+          .map(named -> config.withServers(new Profiles(environment).named(named).servers()))
           .orElse(config);
     } catch (SkerryException e) {
       throw new ConfigurationException(source + ": " + e.getMessage());

@@ -7,22 +7,22 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.internal.admin.AdminCalls;
-import io.skerry.client.internal.blockcache.BlockCache;
-import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.blockcache.DiskBlockCache;
+import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.buffer.MemoryBudget;
 import io.skerry.client.internal.cache.Delegations;
 import io.skerry.client.internal.content.BatchWriters;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
-import io.skerry.client.internal.content.Leftovers;
-import io.skerry.client.internal.content.OpenFiles;
-import io.skerry.client.internal.content.PreparedFiles;
+import io.skerry.client.internal.content.OpenFileLeaseRenewer;
+import io.skerry.client.internal.content.PreallocatedFiles;
+import io.skerry.client.internal.content.UnusedAllocationReleaser;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.session.Sessions;
-import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.client.internal.transport.CertificateRenewal;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.client.stats.MetadataCacheStatistics;
 import io.skerry.client.stats.TransferStatistics;
@@ -34,23 +34,23 @@ import java.util.function.Supplier;
 
 /// Creates, owns and closes the components of one client.
 public final class ClusterConnection implements Skerry {
-  private final Channels channels;
+  private final ChannelPool channels;
   private final Optional<TokenLogin> login;
   private final Optional<CertificateRenewal> renewal;
-  private final Optional<BlockCache> kept;
+  private final Optional<DiskBlockCache> kept;
   private final Sessions sessions;
   private final Optional<Delegations> delegations;
-  private final OpenFiles openFiles;
-  private final StorageNodes nodes;
-  private final Leftovers leftovers;
+  private final OpenFileLeaseRenewer openFiles;
+  private final StorageNodeTracker nodes;
+  private final UnusedAllocationReleaser leftovers;
   private final FileSystem files;
   private final ClusterAdmin cluster;
   private final MetadataRouter router;
   private final DataContext data;
 
   private ClusterConnection(ClientConfig config) {
-    kept = config.contentCache().map(BlockCache::open);
-    channels = new Channels(config.tls());
+    kept = config.contentCache().map(DiskBlockCache::open);
+    channels = new ChannelPool(config.tls());
     login = config.login();
     renewal = certificates(config).map(present -> new CertificateRenewal(channels, present));
     router =
@@ -59,17 +59,17 @@ public final class ClusterConnection implements Skerry {
     boolean keeps = config.metadataCacheBytes() > 0;
     sessions = new Sessions(router, keeps);
     delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
-    nodes = new StorageNodes(channels, config.site(), config.rack());
+    nodes = new StorageNodeTracker(channels, config.site(), config.rack());
     MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
     cluster = new AdminCalls(calls);
-    leftovers = new Leftovers(calls);
+    leftovers = new UnusedAllocationReleaser(calls);
     ContentCalls content = new ContentCalls(calls, leftovers);
-    openFiles = new OpenFiles(content);
+    openFiles = new OpenFileLeaseRenewer(content);
     data =
         new DataContext(
             content,
             openFiles,
-            new PreparedFiles(content, leftovers),
+            new PreallocatedFiles(content, leftovers),
             leftovers,
             new BatchWriters(config.memoryBytes()),
             nodes,
@@ -77,7 +77,7 @@ public final class ClusterConnection implements Skerry {
             new ArrayPool(config.memoryBytes() / 4),
             new ArrayPool(config.memoryBytes() / 8),
             kept,
-            BlockMemory.of(config.blockCacheBytes()),
+            MemoryBlockCache.of(config.blockCacheBytes()),
             config.parallelism(),
             config.callTimeout());
     files = new RemoteFileSystem(calls, cluster, data);
@@ -121,7 +121,7 @@ public final class ClusterConnection implements Skerry {
 
   @Override
   public ContentCacheStatistics contentCache() {
-    return kept.map(BlockCache::statistics)
+    return kept.map(DiskBlockCache::statistics)
         .orElseGet(() -> new ContentCacheStatistics(0, 0, Optional.empty()));
   }
 
@@ -133,7 +133,7 @@ public final class ClusterConnection implements Skerry {
     delegations.ifPresent(Delegations::close);
     sessions.close();
     channels.close();
-    kept.ifPresent(BlockCache::close);
+    kept.ifPresent(DiskBlockCache::close);
   }
 
   public MetadataRouter router() {

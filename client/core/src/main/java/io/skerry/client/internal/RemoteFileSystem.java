@@ -14,7 +14,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
 import io.skerry.client.SmallFile;
 import io.skerry.client.SpaceStatus;
@@ -27,16 +27,16 @@ import io.skerry.client.admin.DirectoryQuotas;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.admin.QuotaCalls;
-import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.lock.LockCalls;
 import io.skerry.client.internal.namespace.AttributeCalls;
 import io.skerry.client.internal.namespace.DirectoryPage;
-import io.skerry.client.internal.namespace.ManyExtents;
+import io.skerry.client.internal.namespace.FileStatusMapper;
+import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.namespace.PagedListing;
 import io.skerry.client.internal.namespace.RemoteChangeFeed;
-import io.skerry.client.internal.namespace.StatusTranslation;
 import io.skerry.client.internal.namespace.TrashCalls;
 import io.skerry.client.internal.namespace.TreeWalk;
 import io.skerry.client.internal.path.RemotePath;
@@ -47,7 +47,7 @@ import io.skerry.client.internal.write.ContentWriter;
 import io.skerry.client.internal.write.EditorHandle;
 import io.skerry.client.internal.write.FileBatch;
 import io.skerry.client.internal.write.WriterStream;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.rpc.CloneFileRequest;
 import io.skerry.proto.rpc.CloneRangeRequest;
 import io.skerry.proto.rpc.CloneTreeReply;
@@ -111,16 +111,16 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public FileStatus stat(String path, Links links) throws SkerryException {
+  public FileStatus stat(String path, LinkPolicy links) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
     return parsed.isTop()
-        ? StatusTranslation.top(admin.namespaces().size())
+        ? FileStatusMapper.top(admin.namespaces().size())
         : calls.stat(parsed, links, 0);
   }
 
   @Override
   public FileStatus access(String path, int rights) throws SkerryException {
-    return calls.stat(settable(path), Links.KEEP, rights);
+    return calls.stat(settable(path), LinkPolicy.KEEP, rights);
   }
 
   @Override
@@ -160,7 +160,7 @@ final class RemoteFileSystem implements FileSystem {
       throws SkerryException {
     ListRequest request =
         DirectoryPage.request(directory, after).setLimit(PAGE).setNamesOnly(namesOnly).build();
-    return DirectoryPage.of(directory, after, calls.query(directory, Cacheable.LIST, request));
+    return DirectoryPage.of(directory, after, calls.query(directory, CacheableQuery.LIST, request));
   }
 
   /// The namespaces that the caller may enter.
@@ -168,7 +168,7 @@ final class RemoteFileSystem implements FileSystem {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
       try {
-        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), Links.KEEP, 0));
+        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), LinkPolicy.KEEP, 0));
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
           throw e;
@@ -201,7 +201,7 @@ final class RemoteFileSystem implements FileSystem {
     ListRequest request =
         DirectoryPage.request(directory, after).setLimit(LOCATED_PAGE).setLocated(true).build();
     return DirectoryPage.of(
-        directory, after, calls.query(directory, Cacheable.LIST.method(), request));
+        directory, after, calls.query(directory, CacheableQuery.LIST.method(), request));
   }
 
   @Override
@@ -232,7 +232,7 @@ final class RemoteFileSystem implements FileSystem {
                     .setMode(mode)
                     .setUmask(umask)
                     .build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override
@@ -260,7 +260,7 @@ final class RemoteFileSystem implements FileSystem {
       return;
     }
     if (wanted.isNamespaceRoot()) {
-      requireDirectory(calls.stat(wanted, Links.KEEP, 0));
+      requireDirectory(calls.stat(wanted, LinkPolicy.KEEP, 0));
       return;
     }
     try {
@@ -281,7 +281,7 @@ final class RemoteFileSystem implements FileSystem {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
       }
-      requireDirectory(calls.stat(path, Links.FOLLOW, 0));
+      requireDirectory(calls.stat(path, LinkPolicy.FOLLOW, 0));
     }
   }
 
@@ -404,10 +404,10 @@ final class RemoteFileSystem implements FileSystem {
             id ->
                 MakeLinkRequest.newBuilder()
                     .setId(id)
-                    .setExisting(existingPath.reference(Links.KEEP))
+                    .setExisting(existingPath.reference(LinkPolicy.KEEP))
                     .setLink(linkPath.reference())
                     .build());
-    return StatusTranslation.status(linkPath, reply.getAttributes());
+    return FileStatusMapper.status(linkPath, reply.getAttributes());
   }
 
   @Override
@@ -427,7 +427,7 @@ final class RemoteFileSystem implements FileSystem {
                     .setUmask(umask)
                     .setDevice(device)
                     .build());
-    return StatusTranslation.status(parsed, reply.getAttributes());
+    return FileStatusMapper.status(parsed, reply.getAttributes());
   }
 
   @Override
@@ -443,16 +443,16 @@ final class RemoteFileSystem implements FileSystem {
                     .setLink(parsed.reference())
                     .setTarget(target)
                     .build());
-    return StatusTranslation.status(parsed, reply.getAttributes());
+    return FileStatusMapper.status(parsed, reply.getAttributes());
   }
 
   @Override
   public FileStatus setMode(String path, int mode) throws SkerryException {
     RemotePath parsed = settable(path);
-    return set(parsed, Links.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
+    return set(parsed, LinkPolicy.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
   }
 
-  private FileStatus set(RemotePath path, Links links, SetAttributesRequest.Builder request)
+  private FileStatus set(RemotePath path, LinkPolicy links, SetAttributesRequest.Builder request)
       throws SkerryException {
     SetAttributesRequest template = request.setFile(path.reference(links)).build();
     StatReply reply =
@@ -460,12 +460,12 @@ final class RemoteFileSystem implements FileSystem {
             path,
             NamespaceServiceGrpc.getSetAttributesMethod(),
             id -> template.toBuilder().setId(id).build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override
   public FileStatus setOwner(
-      String path, Optional<String> owner, Optional<String> group, Links links)
+      String path, Optional<String> owner, Optional<String> group, LinkPolicy links)
       throws SkerryException {
     RemotePath parsed = settable(path);
     SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
@@ -476,12 +476,12 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus setTimes(
-      String path, Optional<Instant> atime, Optional<Instant> mtime, Links links)
+      String path, Optional<Instant> atime, Optional<Instant> mtime, LinkPolicy links)
       throws SkerryException {
     RemotePath parsed = settable(path);
     SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
-    atime.map(StatusTranslation::nanos).ifPresent(request::setAtimeNanos);
-    mtime.map(StatusTranslation::nanos).ifPresent(request::setMtimeNanos);
+    atime.map(FileStatusMapper::nanos).ifPresent(request::setAtimeNanos);
+    mtime.map(FileStatusMapper::nanos).ifPresent(request::setMtimeNanos);
     return set(parsed, links, request);
   }
 
@@ -490,15 +490,15 @@ final class RemoteFileSystem implements FileSystem {
     RemotePath parsed = settable(path);
     return set(
         parsed,
-        Links.FOLLOW,
+        LinkPolicy.FOLLOW,
         SetAttributesRequest.newBuilder().setAtimeNow(true).setMtimeNow(true));
   }
 
   @Override
   public FileStatus truncate(String path, long size) throws SkerryException {
     RemotePath parsed = changeable(path);
-    return ManyExtents.truncate(
-        size, part -> cut(parsed, part), () -> calls.stat(parsed, Links.FOLLOW, 0).size());
+    return IncrementalExtentRemoval.truncate(
+        size, part -> cut(parsed, part), () -> calls.stat(parsed, LinkPolicy.FOLLOW, 0).size());
   }
 
   private FileStatus cut(RemotePath path, long size) throws SkerryException {
@@ -509,10 +509,10 @@ final class RemoteFileSystem implements FileSystem {
             id ->
                 TruncateRequest.newBuilder()
                     .setId(id)
-                    .setFile(path.reference(Links.FOLLOW))
+                    .setFile(path.reference(LinkPolicy.FOLLOW))
                     .setSize(size)
                     .build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override
@@ -523,19 +523,19 @@ final class RemoteFileSystem implements FileSystem {
 
   private FileStatus hole(RemotePath path, PunchHoleRequest.Builder request)
       throws SkerryException {
-    PunchHoleRequest template = request.setFile(path.reference(Links.FOLLOW)).build();
+    PunchHoleRequest template = request.setFile(path.reference(LinkPolicy.FOLLOW)).build();
     StatReply reply =
         calls.mutate(
             path,
             NamespaceServiceGrpc.getPunchHoleMethod(),
             id -> template.toBuilder().setId(id).build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override
   public FileStatus punchHole(String path, long offset, long length) throws SkerryException {
     RemotePath parsed = changeable(path);
-    return ManyExtents.punch(
+    return IncrementalExtentRemoval.punch(
         offset,
         length,
         (from, part) ->
@@ -554,11 +554,11 @@ final class RemoteFileSystem implements FileSystem {
             id ->
                 CloneFileRequest.newBuilder()
                     .setId(id)
-                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
                     .setTarget(targetPath.reference())
                     .setMode(mode)
                     .build());
-    return StatusTranslation.status(targetPath, reply.getAttributes());
+    return FileStatusMapper.status(targetPath, reply.getAttributes());
   }
 
   @Override
@@ -574,12 +574,12 @@ final class RemoteFileSystem implements FileSystem {
             id ->
                 CloneTreeRequest.newBuilder()
                     .setId(id)
-                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
                     .setTarget(targetPath.reference())
                     .setKeepTimes(keepTimes)
                     .build());
     return new TreeClone(
-        StatusTranslation.status(targetPath, reply.getDirectory().getAttributes()),
+        FileStatusMapper.status(targetPath, reply.getDirectory().getAttributes()),
         reply.getFiles(),
         reply.getDirectories(),
         reply.getOthers(),
@@ -600,13 +600,13 @@ final class RemoteFileSystem implements FileSystem {
             id ->
                 CloneRangeRequest.newBuilder()
                     .setId(id)
-                    .setSource(sourcePath.reference(Links.FOLLOW))
+                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
                     .setOffset(offset)
                     .setLength(length)
-                    .setTarget(targetPath.reference(Links.FOLLOW))
+                    .setTarget(targetPath.reference(LinkPolicy.FOLLOW))
                     .setTargetOffset(targetOffset)
                     .build());
-    return StatusTranslation.status(targetPath, reply.getAttributes());
+    return FileStatusMapper.status(targetPath, reply.getAttributes());
   }
 
   @Override
@@ -617,7 +617,7 @@ final class RemoteFileSystem implements FileSystem {
     }
     RemotePath parsed = changeable(path);
     ConcatenateRequest.Builder request =
-        ConcatenateRequest.newBuilder().setFile(parsed.reference(Links.FOLLOW));
+        ConcatenateRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW));
     sourcePaths.forEach(source -> request.addSources(source.reference()));
     ConcatenateRequest template = request.build();
     StatReply reply =
@@ -625,11 +625,11 @@ final class RemoteFileSystem implements FileSystem {
             parsed,
             NamespaceServiceGrpc.getConcatenateMethod(),
             id -> template.toBuilder().setId(id).build());
-    return StatusTranslation.status(parsed, reply.getAttributes());
+    return FileStatusMapper.status(parsed, reply.getAttributes());
   }
 
   @Override
-  public TreeUsage usage(String path, Links links) throws SkerryException {
+  public TreeUsage usage(String path, LinkPolicy links) throws SkerryException {
     RemotePath tree = settable(path);
     SumTreeRequest.Builder request = SumTreeRequest.newBuilder().setTree(tree.reference(links));
     TreeUsage sum = new TreeUsage(0, 0, 0, 0);
@@ -654,7 +654,7 @@ final class RemoteFileSystem implements FileSystem {
     StatFileSystemRequest.Builder request =
         StatFileSystemRequest.newBuilder().setNamespace(parsed.namespace());
     if (!parsed.isNamespaceRoot()) {
-      request.setBelow(parsed.reference(Links.FOLLOW));
+      request.setBelow(parsed.reference(LinkPolicy.FOLLOW));
     }
     StatFileSystemReply reply =
         calls.query(parsed, NamespaceServiceGrpc.getStatFileSystemMethod(), request.build());
@@ -675,9 +675,9 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public <T> T extension(Class<T> type) {
-    if (type != KeptFiles.class) {
+    if (type != CachedFiles.class) {
       throw new IllegalArgumentException("unsupported extension " + type.getName());
     }
-    return type.cast(new KeptCalls(calls, data, locks));
+    return type.cast(new CachedFileCalls(calls, data, locks));
   }
 }

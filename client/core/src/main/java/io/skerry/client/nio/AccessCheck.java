@@ -1,9 +1,9 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -17,7 +17,7 @@ final class AccessCheck {
 
   /// @throws IOException if there is no such file or one of the modes is denied
   static void check(SkerryPath path, AccessMode... modes) throws IOException {
-    FileStatus file = Attributes.stat(path, Links.FOLLOW);
+    FileStatus file = Attributes.stat(path, LinkPolicy.FOLLOW);
     int wanted = 0;
     for (AccessMode mode : modes) {
       wanted |=
@@ -30,13 +30,13 @@ final class AccessCheck {
     if (wanted == 0) {
       return;
     }
-    UserAccount caller = Problems.about(path, () -> path.getFileSystem().accounts().caller());
+    UserAccount caller = NioExceptions.about(path, () -> path.getFileSystem().accounts().caller());
     List<AclEntry> acl =
         file.hasAcl()
-            ? Problems.about(
+            ? NioExceptions.about(
                 path, () -> path.getFileSystem().files().attributes().acl(file.path()).access())
             : List.of();
-    if (!new AccessLists(file, acl, List.of()).allow(caller, wanted)) {
+    if (!new FileAcls(file, acl, List.of()).allow(caller, wanted)) {
       throw new AccessDeniedException(path.toString());
     }
   }

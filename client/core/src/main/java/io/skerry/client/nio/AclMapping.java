@@ -35,8 +35,8 @@ final class AclMapping {
   static final class Inexpressible extends Exception {
     @Serial private static final long serialVersionUID = 1;
 
-    Inexpressible(String why) {
-      super(why);
+    Inexpressible(String reason) {
+      super(reason);
     }
   }
 
@@ -132,8 +132,8 @@ final class AclMapping {
         .setPrincipal(rule.subject().principal())
         .setPermissions(
             rule.allows()
-                ? AclRights.allowed(rule.rights(), owner)
-                : AclRights.denied(rule.rights()))
+                ? AclPermissions.allowed(rule.rights(), owner)
+                : AclPermissions.denied(rule.rights()))
         .setFlags(inherited ? INHERITED_ONLY : Set.of())
         .build();
   }
@@ -180,7 +180,7 @@ final class AclMapping {
     boolean allows = entry.type() == AclEntryType.ALLOW;
     Subject subject = Subject.of(entry.principal());
     return new Rule(
-        subject, allows, AclRights.rights(entry.permissions(), allows, subject.equals(OWNER)));
+        subject, allows, AclPermissions.rights(entry.permissions(), allows, subject.equals(OWNER)));
   }
 
   /// What somebody may do whom nothing but this and "everyone" means: the first word on each right
@@ -226,7 +226,7 @@ final class AclMapping {
               + " may do would depend on being "
               + other.principal().getName()
               + ", too; allow or deny "
-              + AclRights.denied(granted ^ wanted)
+              + AclPermissions.denied(granted ^ wanted)
               + " in an entry of its own, in front");
     }
   }

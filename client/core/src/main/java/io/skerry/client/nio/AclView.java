@@ -1,8 +1,8 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.AccessLists;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Who may do what with a file, and with what will be made in a directory, as a list of NFSv4.
-record AclView(SkerryPath path, Links links) implements AclFileAttributeView {
+record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeView {
 
   @Override
   public String name() {
@@ -26,8 +26,8 @@ record AclView(SkerryPath path, Links links) implements AclFileAttributeView {
 
   /// Where the list is: a link has none of its own.
   private String located() throws IOException {
-    if (links == Links.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
-      throw Problems.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
+    if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
+      throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
     }
     return path.located();
   }
@@ -37,11 +37,11 @@ record AclView(SkerryPath path, Links links) implements AclFileAttributeView {
     return shown(lists(located()));
   }
 
-  private AccessLists lists(String located) throws IOException {
-    return Problems.about(path, () -> attributes().acl(located));
+  private FileAcls lists(String located) throws IOException {
+    return NioExceptions.about(path, () -> attributes().acl(located));
   }
 
-  private static List<AclEntry> shown(AccessLists lists) {
+  private static List<AclEntry> shown(FileAcls lists) {
     List<AclEntry> all = new ArrayList<>(AclMapping.toNfs(lists.access(), /* inherited= */ false));
     if (!lists.defaults().isEmpty()) {
       all.addAll(AclMapping.toNfs(lists.defaults(), /* inherited= */ true));
@@ -53,15 +53,15 @@ record AclView(SkerryPath path, Links links) implements AclFileAttributeView {
   @Override
   public void setAcl(List<AclEntry> wanted) throws IOException {
     String located = located();
-    AccessLists before = lists(located);
+    FileAcls before = lists(located);
     try {
       List<io.skerry.client.AclEntry> access = AclMapping.toPosix(wanted, /* inherited= */ false);
       List<io.skerry.client.AclEntry> defaults = AclMapping.toPosix(wanted, /* inherited= */ true);
       if (!same(access, before.access())) {
-        Problems.doing(path, () -> attributes().setAcl(located, access));
+        NioExceptions.doing(path, () -> attributes().setAcl(located, access));
       }
       if (!same(defaults, before.defaults())) {
-        Problems.doing(path, () -> attributes().setDefaultAcl(located, defaults));
+        NioExceptions.doing(path, () -> attributes().setDefaultAcl(located, defaults));
       }
     } catch (AclMapping.Inexpressible e) {
       FileSystemException refused =
@@ -79,8 +79,8 @@ record AclView(SkerryPath path, Links links) implements AclFileAttributeView {
             .equals(AclMapping.toNfs(present, /* inherited= */ false));
   }
 
-  private Views owned() {
-    return new Views("owner", path, links);
+  private AttributeViews owned() {
+    return new AttributeViews("owner", path, links);
   }
 
   @Override

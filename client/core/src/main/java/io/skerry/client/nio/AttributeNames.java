@@ -1,6 +1,6 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.AclEntry;
@@ -73,7 +73,8 @@ final class AttributeNames {
     }
   }
 
-  static Map<String, Object> read(SkerryPath path, String text, Links links) throws IOException {
+  static Map<String, Object> read(SkerryPath path, String text, LinkPolicy links)
+      throws IOException {
     Asked asked = Asked.of(text);
     List<String> names = List.of(asked.names().split(",", -1));
     if (asked.view().equals("user")) {
@@ -138,7 +139,7 @@ final class AttributeNames {
     return values;
   }
 
-  static void set(SkerryPath path, String text, Object value, Links links) throws IOException {
+  static void set(SkerryPath path, String text, Object value, LinkPolicy links) throws IOException {
     Asked asked = Asked.of(text);
     String view = asked.view();
     if (view.equals("user")) {
@@ -159,7 +160,7 @@ final class AttributeNames {
     if (!posix && !view.equals("basic") && !view.equals("owner")) {
       throw noView(view);
     }
-    Views views = new Views(view, path, links);
+    AttributeViews views = new AttributeViews(view, path, links);
     String name = asked.names();
     if (!view.equals("owner") && setTime(views, name, value)) {
       return;
@@ -174,7 +175,8 @@ final class AttributeNames {
     throw new IllegalArgumentException("'" + text + "' not recognized, or cannot be set");
   }
 
-  private static boolean setTime(Views views, String name, Object value) throws IOException {
+  private static boolean setTime(AttributeViews views, String name, Object value)
+      throws IOException {
     switch (name) {
       case "lastModifiedTime" -> views.setTimes((FileTime) value, null, null);
       case "lastAccessTime" -> views.setTimes(null, (FileTime) value, null);
@@ -186,7 +188,8 @@ final class AttributeNames {
     return true;
   }
 
-  private static boolean setPosix(Views views, String name, Object value) throws IOException {
+  private static boolean setPosix(AttributeViews views, String name, Object value)
+      throws IOException {
     switch (name) {
       case "permissions" -> views.setPermissions(permissions(value));
       case "owner" -> views.setOwner((UserPrincipal) value);
@@ -210,7 +213,8 @@ final class AttributeNames {
     return permissions;
   }
 
-  private static boolean setUnix(Views views, String name, Object value) throws IOException {
+  private static boolean setUnix(AttributeViews views, String name, Object value)
+      throws IOException {
     switch (name) {
       case "mode" -> views.setMode((Integer) value & 07777);
       case "uid" -> views.own(Optional.of(value.toString()), Optional.empty());

@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.proto.types.FileType;
 import java.io.IOException;
 import java.nio.file.attribute.FileTime;
@@ -19,12 +19,12 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
     return new Attributes(status, FileKey.of(path, status));
   }
 
-  static FileStatus stat(SkerryPath path, Links links) throws IOException {
+  static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
     String located = path.located();
-    return Problems.about(path, () -> path.getFileSystem().files().stat(located, links));
+    return NioExceptions.about(path, () -> path.getFileSystem().files().stat(located, links));
   }
 
-  static Attributes read(SkerryPath path, Links links) throws IOException {
+  static Attributes read(SkerryPath path, LinkPolicy links) throws IOException {
     return of(path, stat(path, links));
   }
 

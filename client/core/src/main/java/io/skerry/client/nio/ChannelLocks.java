@@ -26,7 +26,7 @@ final class ChannelLocks {
   ///
   /// @param waits whether to wait for it
   /// @return null if somebody else's stands against it
-  @Nullable SkerryFileLock lock(SkerryFileLock wanted, Content content, boolean waits)
+  @Nullable SkerryFileLock lock(SkerryFileLock wanted, ChannelContent content, boolean waits)
       throws IOException {
     String file = content.lockKey();
     enter(file, wanted);
@@ -46,8 +46,8 @@ final class ChannelLocks {
     }
   }
 
-  private static Optional<FileLock> taken(SkerryFileLock wanted, Content content, boolean waits)
-      throws IOException {
+  private static Optional<FileLock> taken(
+      SkerryFileLock wanted, ChannelContent content, boolean waits) throws IOException {
     LockSpec spec = wanted.spec();
     try {
       while (waits) {
@@ -79,7 +79,7 @@ final class ChannelLocks {
   }
 
   /// A channel was closed, and its locks have ended with it.
-  synchronized void closed(Content content) {
+  synchronized void closed(ChannelContent content) {
     if (!byFile.isEmpty()) {
       String file = content.lockKey();
       List.copyOf(byFile.getOrDefault(file, List.of())).stream()

@@ -1,8 +1,8 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.Profiles;
-import io.skerry.client.config.Surroundings;
 import io.skerry.client.config.TokenAccess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +33,8 @@ final class Environment {
   static final String MEMORY = "memoryBytes";
 
   private static final Set<String> KNOWN = Set.of(CLIENT, CONFIG, IDENTITY, SITE, TIMEOUT, MEMORY);
-  private static final long MEMORY_MIN = 4L << 20;
-  private static final long MEMORY_MAX = 64L << 20;
+  private static final long MIN_MEMORY = 4L << 20;
+  private static final long MAX_MEMORY = 64L << 20;
 
   private final Map<String, ?> values;
 
@@ -57,17 +57,17 @@ final class Environment {
     if (made != null) {
       return value(CLIENT, made, ClientConfig.class);
     }
-    Surroundings process = Surroundings.ofProcess();
-    Surroundings surroundings =
+    ProcessEnvironment process = ProcessEnvironment.ofProcess();
+    ProcessEnvironment environment =
         text(CONFIG).map(file -> process.with("SKERRY_CONFIG", file)).orElse(process);
     Optional<String> identity = text(IDENTITY);
     ClientConfig config =
-        TokenAccess.of(surroundings, identity, Optional.of(cluster))
+        TokenAccess.of(environment, identity, Optional.of(cluster))
             .orElseGet(
                 () ->
-                    new Profiles(surroundings)
+                    new Profiles(environment)
                         .named(cluster)
-                        .clientConfig(identity.or(() -> surroundings.variable("SKERRY_AS"))));
+                        .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
     Optional<String> site = text(SITE);
     if (site.isPresent()) {
       config = config.withSite(site.get());
@@ -90,7 +90,7 @@ final class Environment {
     if (given != null) {
       return number(MEMORY, given);
     }
-    return Math.max(MEMORY_MIN, Math.min(MEMORY_MAX, Runtime.getRuntime().maxMemory() / 8));
+    return Math.max(MIN_MEMORY, Math.min(MAX_MEMORY, Runtime.getRuntime().maxMemory() / 8));
   }
 
   private Optional<String> text(String key) {

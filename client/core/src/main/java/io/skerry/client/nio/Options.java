@@ -1,6 +1,6 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import java.nio.file.CopyOption;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -18,13 +18,13 @@ import java.util.Set;
 final class Options {
   private Options() {}
 
-  static Links links(LinkOption... options) {
+  static LinkPolicy links(LinkOption... options) {
     for (LinkOption option : options) {
       if (Objects.requireNonNull(option) == LinkOption.NOFOLLOW_LINKS) {
-        return Links.KEEP;
+        return LinkPolicy.KEEP;
       }
     }
-    return Links.FOLLOW;
+    return LinkPolicy.FOLLOW;
   }
 
   /// How a file is opened.
@@ -41,7 +41,7 @@ final class Options {
       boolean fresh,
       boolean synced,
       boolean deleteOnClose,
-      Links links) {
+      LinkPolicy links) {
 
     static Opening of(Collection<? extends OpenOption> options) {
       Set<OpenOption> asked = new HashSet<>();
@@ -76,17 +76,17 @@ final class Options {
           write && asked.contains(StandardOpenOption.CREATE_NEW),
           synced,
           asked.contains(StandardOpenOption.DELETE_ON_CLOSE),
-          keep ? Links.KEEP : Links.FOLLOW);
+          keep ? LinkPolicy.KEEP : LinkPolicy.FOLLOW);
     }
   }
 
   /// How a file is copied or moved.
-  record Copying(boolean replace, boolean attributes, boolean atomic, Links links) {
+  record Copying(boolean replace, boolean attributes, boolean atomic, LinkPolicy links) {
     static Copying of(CopyOption... options) {
       boolean replace = false;
       boolean attributes = false;
       boolean atomic = false;
-      Links links = Links.FOLLOW;
+      LinkPolicy links = LinkPolicy.FOLLOW;
       for (CopyOption option : options) {
         Objects.requireNonNull(option);
         if (option == StandardCopyOption.REPLACE_EXISTING) {
@@ -96,7 +96,7 @@ final class Options {
         } else if (option == StandardCopyOption.ATOMIC_MOVE) {
           atomic = true;
         } else if (option == LinkOption.NOFOLLOW_LINKS) {
-          links = Links.KEEP;
+          links = LinkPolicy.KEEP;
         } else {
           throw new UnsupportedOperationException(option + " is not supported");
         }

@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 /// a symbolic link leads into, not out of the one that holds the link. Costs a call for each name,
 /// so it is done only where a caller asks for it or a path has "..".
 final class RealPath {
-  private static final int LINKS_MAX = 40;
+  private static final int MAX_LINKS = 40;
 
   private final SkerryFileSystem fileSystem;
 
@@ -25,7 +25,7 @@ final class RealPath {
   /// The path without links, "." and "..", of what must be there.
   ///
   /// @param last what happens to a link in the last name
-  SkerryPath resolve(SkerryPath path, Links last) throws IOException {
+  SkerryPath resolve(SkerryPath path, LinkPolicy last) throws IOException {
     return SkerryPath.parse(fileSystem, walk(path, path.toAbsolutePath().names(), last));
   }
 
@@ -33,12 +33,12 @@ final class RealPath {
   String withoutUps(SkerryPath path) throws IOException {
     List<String> names = path.names();
     int after = names.lastIndexOf("..") + 1;
-    String start = walk(path, names.subList(0, after), Links.FOLLOW);
+    String start = walk(path, names.subList(0, after), LinkPolicy.FOLLOW);
     String rest = String.join("/", names.subList(after, names.size()));
     return start.equals("/") || rest.isEmpty() ? start + rest : start + '/' + rest;
   }
 
-  private String walk(SkerryPath given, List<String> names, Links last) throws IOException {
+  private String walk(SkerryPath given, List<String> names, LinkPolicy last) throws IOException {
     Deque<String> rest = new ArrayDeque<>(names);
     List<String> real = new ArrayList<>();
     int links = 0;
@@ -49,15 +49,15 @@ final class RealPath {
       } else if (!name.equals(".")) {
         real.add(name);
         FileStatus found = stat(given, real);
-        boolean follow = !rest.isEmpty() || last == Links.FOLLOW;
+        boolean follow = !rest.isEmpty() || last == LinkPolicy.FOLLOW;
         if (found.isSymbolicLink() && follow) {
-          if (++links > LINKS_MAX) {
-            throw Problems.of(ErrorCode.SYMBOLIC_LINK_LOOP, given);
+          if (++links > MAX_LINKS) {
+            throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, given);
           }
           real.remove(real.size() - 1);
           expand(found.linkTarget().orElseThrow(), real, rest);
         } else if (!rest.isEmpty() && !found.isDirectory()) {
-          throw Problems.of(ErrorCode.NOT_A_DIRECTORY, given);
+          throw NioExceptions.of(ErrorCode.NOT_A_DIRECTORY, given);
         }
       }
     }
@@ -78,9 +78,9 @@ final class RealPath {
 
   private FileStatus stat(SkerryPath given, List<String> names) throws IOException {
     try {
-      return fileSystem.files().stat('/' + String.join("/", names), Links.KEEP);
+      return fileSystem.files().stat('/' + String.join("/", names), LinkPolicy.KEEP);
     } catch (SkerryException e) {
-      throw Problems.of(e, given);
+      throw NioExceptions.of(e, given);
     }
   }
 }

@@ -61,7 +61,7 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
   }
 
   private static <T, A> void complete(
-      Problems.Call<T> call, @Nullable A attachment, CompletionHandler<T, ? super A> handler) {
+      NioExceptions.Call<T> call, @Nullable A attachment, CompletionHandler<T, ? super A> handler) {
     T result;
     try {
       result = call.run();

@@ -2,7 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
 import io.skerry.proto.types.ErrorCode;
@@ -49,12 +49,12 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
 
   static SkerryDirectoryStream open(SkerryPath directory, Filter<? super Path> filter)
       throws IOException {
-    return open(directory, directory.located(), Links.FOLLOW, filter);
+    return open(directory, directory.located(), LinkPolicy.FOLLOW, filter);
   }
 
   /// @param shown what the entries' paths begin with
   private static SkerryDirectoryStream open(
-      SkerryPath shown, String located, Links links, Filter<? super Path> filter)
+      SkerryPath shown, String located, LinkPolicy links, Filter<? super Path> filter)
       throws IOException {
     io.skerry.client.FileSystem files = shown.getFileSystem().files();
     FileStatus there = files.stat(located, links);
@@ -85,7 +85,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   public SecureDirectoryStream<Path> newDirectoryStream(Path path, LinkOption... options)
       throws IOException {
     SkerryPath given = here(path);
-    return Problems.about(
+    return NioExceptions.about(
         given,
         () ->
             open(directory.resolve(path), given.located(), Options.links(options), entry -> true));
@@ -102,14 +102,14 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   public void deleteFile(Path path) throws IOException {
     SkerryPath given = here(path);
     String located = given.located();
-    Problems.doing(given, () -> directory.getFileSystem().files().delete(located));
+    NioExceptions.doing(given, () -> directory.getFileSystem().files().delete(located));
   }
 
   @Override
   public void deleteDirectory(Path path) throws IOException {
     SkerryPath given = here(path);
     String located = given.located();
-    Problems.doing(given, () -> directory.getFileSystem().files().removeDirectory(located));
+    NioExceptions.doing(given, () -> directory.getFileSystem().files().removeDirectory(located));
   }
 
   @Override
@@ -129,7 +129,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    return Views.of(here(path), type, Options.links(options));
+    return AttributeViews.of(here(path), type, Options.links(options));
   }
 
   @Override
@@ -169,7 +169,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
           }
         }
       } catch (UncheckedIOException e) {
-        throw new DirectoryIteratorException(Problems.unwrapped(e, directory));
+        throw new DirectoryIteratorException(NioExceptions.unwrapped(e, directory));
       } catch (IOException e) {
         throw new DirectoryIteratorException(e);
       }

@@ -2,7 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -29,7 +29,7 @@ final class SkerryFileChannel extends FileChannel {
   private final SkerryPath path;
   private final String located;
   private final Options.Opening opening;
-  private final Content content;
+  private final ChannelContent content;
   private final Object positionLock = new Object();
 
   /// Grows with every write, so that nothing is read that was fetched before it.
@@ -44,7 +44,7 @@ final class SkerryFileChannel extends FileChannel {
   private long aheadChanges;
 
   private SkerryFileChannel(
-      SkerryPath path, String located, Options.Opening opening, Content content) {
+      SkerryPath path, String located, Options.Opening opening, ChannelContent content) {
     this.path = path;
     this.located = located;
     this.opening = opening;
@@ -54,7 +54,8 @@ final class SkerryFileChannel extends FileChannel {
   static SkerryFileChannel open(SkerryPath path, Options.Opening opening, OptionalInt mode)
       throws IOException {
     String located = path.located();
-    Content content = Problems.about(path, () -> Opener.open(path, located, opening, mode));
+    ChannelContent content =
+        NioExceptions.about(path, () -> ChannelOpener.open(path, located, opening, mode));
     SkerryFileChannel channel = new SkerryFileChannel(path, located, opening, content);
     path.getFileSystem().opened(channel);
     return channel;
@@ -89,7 +90,7 @@ final class SkerryFileChannel extends FileChannel {
   }
 
   /// Runs something that may take time. Whoever interrupts the thread closes the channel.
-  private <T> T blocking(Problems.Call<T> call) throws IOException {
+  private <T> T blocking(NioExceptions.Call<T> call) throws IOException {
     boolean completed = false;
     try {
       begin();
@@ -98,7 +99,7 @@ final class SkerryFileChannel extends FileChannel {
       completed = true;
       return result;
     } catch (SkerryException e) {
-      throw Problems.of(e, path);
+      throw NioExceptions.of(e, path);
     } finally {
       if (!completed && Thread.currentThread().isInterrupted()) {
         // Any other channel that this thread used meanwhile has unmarked it, and so nobody closed
@@ -140,7 +141,7 @@ final class SkerryFileChannel extends FileChannel {
       }
     }
     aheadAt = -1; // after a failure nobody knows where the stream stands
-    int count = Pieces.read(known, target);
+    int count = BufferTransfers.read(known, target);
     aheadAt = position + Math.max(0, count);
     return count;
   }
@@ -156,7 +157,7 @@ final class SkerryFileChannel extends FileChannel {
   public int read(ByteBuffer target, long from) throws IOException {
     requirePosition(from);
     requireReadable();
-    return blocking(() -> Pieces.read(content, target, from));
+    return blocking(() -> BufferTransfers.read(content, target, from));
   }
 
   @Override
@@ -195,7 +196,7 @@ final class SkerryFileChannel extends FileChannel {
   }
 
   /// What was fetched ahead is old after a change, even if it was asked for in its midst.
-  private <T> T changing(Problems.Call<T> change) throws IOException {
+  private <T> T changing(NioExceptions.Call<T> change) throws IOException {
     try {
       return change.run();
     } finally {
@@ -204,7 +205,7 @@ final class SkerryFileChannel extends FileChannel {
   }
 
   private int writeAt(ByteBuffer source, long to) throws IOException {
-    int total = changing(() -> Pieces.write(content, source, to));
+    int total = changing(() -> BufferTransfers.write(content, source, to));
     if (opening.synced()) {
       content.sync();
     }
@@ -259,7 +260,7 @@ final class SkerryFileChannel extends FileChannel {
     }
     requireWritable();
     synchronized (positionLock) {
-      Problems.Call<Boolean> cut =
+      NioExceptions.Call<Boolean> cut =
           () -> {
             content.truncate(size);
             return true;
@@ -274,7 +275,7 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   public void force(boolean metaData) throws IOException {
     requireOpen();
-    Problems.Call<Boolean> commit =
+    NioExceptions.Call<Boolean> commit =
         () -> {
           content.sync();
           return true;
@@ -296,7 +297,7 @@ final class SkerryFileChannel extends FileChannel {
             return 0L;
           }
           try (InputStream in = content.stream(from)) {
-            return Pieces.pour(in, count, target);
+            return BufferTransfers.pour(in, count, target);
           }
         });
   }
@@ -312,7 +313,7 @@ final class SkerryFileChannel extends FileChannel {
     if (!opening.append() && to > size()) {
       return 0;
     }
-    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(Pieces.BYTES, count));
+    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(BufferTransfers.BYTES, count));
     long total = 0;
     while (total < count) {
       piece.clear().limit((int) Math.min(piece.capacity(), count - total));
@@ -355,7 +356,7 @@ final class SkerryFileChannel extends FileChannel {
       changes.incrementAndGet(); // what was fetched before it is old
       return lock;
     } catch (SkerryException e) {
-      throw Problems.of(e, path);
+      throw NioExceptions.of(e, path);
     }
   }
 
@@ -366,7 +367,7 @@ final class SkerryFileChannel extends FileChannel {
     try {
       content.close();
     } catch (SkerryException e) {
-      throw Problems.of(e, path);
+      throw NioExceptions.of(e, path);
     } finally {
       endAhead();
       if (opening.deleteOnClose()) {
@@ -380,12 +381,12 @@ final class SkerryFileChannel extends FileChannel {
       FileSystem files = path.getFileSystem().filesWhileClosing();
       FileStatus there = files.stat(located);
       // Or another file has taken the name.
-      if (content.is(there.isSymbolicLink() ? files.stat(located, Links.FOLLOW) : there)) {
+      if (content.is(there.isSymbolicLink() ? files.stat(located, LinkPolicy.FOLLOW) : there)) {
         files.delete(PinnedPath.of(located, there.inode()));
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND && e.errorCode() != ErrorCode.STALE) {
-        throw Problems.of(e, path);
+        throw NioExceptions.of(e, path);
       }
     }
   }

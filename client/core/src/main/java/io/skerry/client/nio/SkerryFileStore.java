@@ -56,7 +56,7 @@ final class SkerryFileStore extends FileStore {
     try {
       return fileSystem.files().space(namespace);
     } catch (SkerryException e) {
-      throw Problems.of(e, SkerryPath.parse(fileSystem, "/" + namespace));
+      throw NioExceptions.of(e, SkerryPath.parse(fileSystem, "/" + namespace));
     }
   }
 

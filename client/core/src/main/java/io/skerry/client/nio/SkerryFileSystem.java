@@ -72,7 +72,7 @@ final class SkerryFileSystem extends FileSystem {
   synchronized ExecutorService executor() {
     skerry();
     if (executor.isEmpty()) {
-      executor = Optional.of(AsynchronousWork.executor());
+      executor = Optional.of(AsyncChannelExecutor.executor());
     }
     return executor.get();
   }
@@ -157,7 +157,7 @@ final class SkerryFileSystem extends FileSystem {
           .forEach(namespace -> stores.add(new SkerryFileStore(this, namespace.name())));
       return stores;
     } catch (SkerryException e) {
-      throw new UncheckedIOException(Problems.of(e, root()));
+      throw new UncheckedIOException(NioExceptions.of(e, root()));
     }
   }
 

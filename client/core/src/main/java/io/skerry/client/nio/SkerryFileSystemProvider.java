@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -162,7 +162,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
         none.initCause(e);
         throw none;
       }
-      throw Problems.of(e, given);
+      throw NioExceptions.of(e, given);
     }
   }
 
@@ -174,7 +174,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (located.lastIndexOf('/') == 0) {
       throw namespaceWanted(given);
     }
-    Problems.doing(
+    NioExceptions.doing(
         given,
         () ->
             given
@@ -186,7 +186,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   /// What is directly below "/" is a namespace, and those are made by administrators.
   private static FileSystemException namespaceWanted(SkerryPath given) throws IOException {
     try {
-      FileStatus there = stat(given, Links.KEEP);
+      FileStatus there = stat(given, LinkPolicy.KEEP);
       return new FileAlreadyExistsException(given.toString(), null, there.type() + " is there");
     } catch (NoSuchFileException e) {
       FileSystemException refused =
@@ -208,7 +208,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (text.isEmpty()) {
       throw new FileSystemException(given.toString(), "", ErrorCode.NOT_FOUND.text());
     }
-    Problems.doing(
+    NioExceptions.doing(
         given, () -> given.getFileSystem().files().createSymbolicLink(given.located(), text));
   }
 
@@ -219,14 +219,14 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     try {
       given.getFileSystem().files().createLink(given.located(), source.located());
     } catch (SkerryException e) {
-      throw Problems.of(e, given, source);
+      throw NioExceptions.of(e, given, source);
     }
   }
 
   @Override
   public Path readSymbolicLink(Path link) throws IOException {
     SkerryPath given = SkerryPath.of(link);
-    FileStatus status = stat(given, Links.KEEP);
+    FileStatus status = stat(given, LinkPolicy.KEEP);
     String target = status.linkTarget().orElseThrow(() -> new NotLinkException(given.toString()));
     return SkerryPath.parse(given.getFileSystem(), target);
   }
@@ -240,9 +240,9 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
       files.delete(located);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.IS_A_DIRECTORY) {
-        throw Problems.of(e, given);
+        throw NioExceptions.of(e, given);
       }
-      Problems.doing(given, () -> files.removeDirectory(located));
+      NioExceptions.doing(given, () -> files.removeDirectory(located));
     }
   }
 
@@ -265,8 +265,8 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (!(other instanceof SkerryPath two) || !one.getFileSystem().equals(two.getFileSystem())) {
       return false;
     }
-    FileKey first = FileKey.of(one, stat(one, Links.FOLLOW));
-    return first.equals(FileKey.of(two, stat(two, Links.FOLLOW)));
+    FileKey first = FileKey.of(one, stat(one, LinkPolicy.FOLLOW));
+    return first.equals(FileKey.of(two, stat(two, LinkPolicy.FOLLOW)));
   }
 
   /// As in Unix: a name that begins with a dot.
@@ -279,7 +279,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   @Override
   public FileStore getFileStore(Path path) throws IOException {
     SkerryPath given = SkerryPath.of(path);
-    FileStatus there = stat(given, Links.FOLLOW);
+    FileStatus there = stat(given, LinkPolicy.FOLLOW);
     return new SkerryFileStore(given.getFileSystem(), FileKey.of(given, there).namespace());
   }
 
@@ -288,14 +288,14 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     AccessCheck.check(SkerryPath.of(path), modes);
   }
 
-  private static FileStatus stat(SkerryPath path, Links links) throws IOException {
+  private static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
     return Attributes.stat(path, links);
   }
 
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    return Views.of(SkerryPath.of(path), type, Options.links(options));
+    return AttributeViews.of(SkerryPath.of(path), type, Options.links(options));
   }
 
   @Override

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// A path of one cluster, "/namespace/a/b" or relative to "/". Behaves as a path of Unix does; the
 /// empty path has one empty name, the root none.
 final class SkerryPath implements Path {
-  private static final int BYTES_MAX = 4096;
+  private static final int MAX_BYTES = 4096;
   private static final String HERE = ".";
   private static final String UP = "..";
 
@@ -273,8 +273,8 @@ final class SkerryPath implements Path {
       return isEmpty() ? start : start + '/' + this;
     }
     SkerryPath whole = toAbsolutePath();
-    if (whole.utf8().length > BYTES_MAX) {
-      throw Problems.of(ErrorCode.NAME_TOO_LONG, this);
+    if (whole.utf8().length > MAX_BYTES) {
+      throw NioExceptions.of(ErrorCode.NAME_TOO_LONG, this);
     }
     return whole.goesUp() ? new RealPath(fileSystem).withoutUps(whole) : whole.toString();
   }

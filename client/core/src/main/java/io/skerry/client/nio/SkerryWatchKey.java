@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// queue of its service from its first event until it is reset.
 final class SkerryWatchKey implements WatchKey {
   /// Events that are kept; beyond that a program must look for itself, as with the JDK's own.
-  static final int EVENTS_MAX = 512;
+  static final int MAX_EVENTS = 512;
 
   private final SkerryWatchService service;
   private final SkerryPath directory;
@@ -108,7 +108,7 @@ final class SkerryWatchKey implements WatchKey {
 
   private void add(WatchEvent.Kind<?> kind, @Nullable Path context) {
     if (!repeated(kind, context)) {
-      if (events.size() >= EVENTS_MAX) {
+      if (events.size() >= MAX_EVENTS) {
         events.clear();
         events.add(new Happened(StandardWatchEventKinds.OVERFLOW, null));
       } else if (events.isEmpty() || !events.get(0).kind.equals(StandardWatchEventKinds.OVERFLOW)) {

@@ -2,7 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.Closeable;
@@ -59,13 +59,13 @@ final class SkerryWatchService implements WatchService, Closeable {
     boolean tree = tree(modifiers);
     String located = path.located();
     try {
-      FileStatus directory = fileSystem.files().stat(located, Links.FOLLOW);
+      FileStatus directory = fileSystem.files().stat(located, LinkPolicy.FOLLOW);
       if (!directory.isDirectory()) {
         throw new NotDirectoryException(path.toString());
       }
       return register(new SkerryWatchKey(this, path, directory.inode(), tree), kinds, located);
     } catch (SkerryException e) {
-      throw Problems.of(e, path);
+      throw NioExceptions.of(e, path);
     }
   }
 

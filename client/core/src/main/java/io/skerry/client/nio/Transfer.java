@@ -1,13 +1,13 @@
 package io.skerry.client.nio;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -70,7 +70,7 @@ final class Transfer {
     copy(options.links());
   }
 
-  private void copy(Links links) throws IOException {
+  private void copy(LinkPolicy links) throws IOException {
     FileStatus original = Attributes.stat(source, links);
     Optional<FileStatus> there = there();
     if (there.isPresent() && same(original, there.get())) {
@@ -89,18 +89,18 @@ final class Transfer {
         copyOther(original);
       }
     } catch (SkerryException e) {
-      throw Problems.of(e, source, target);
+      throw NioExceptions.of(e, source, target);
     }
   }
 
   private Optional<FileStatus> there() throws IOException {
     try {
-      return Optional.of(to.stat(targetPath, Links.KEEP));
+      return Optional.of(to.stat(targetPath, LinkPolicy.KEEP));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         return Optional.empty();
       }
-      throw Problems.of(e, target);
+      throw NioExceptions.of(e, target);
     }
   }
 
@@ -172,11 +172,11 @@ final class Transfer {
     return from.attributes().modeAlone(original) & 0777;
   }
 
-  private void discard(String made, SkerryException why) {
+  private void discard(String made, SkerryException reason) {
     try {
       to.delete(made);
     } catch (SkerryException e) {
-      why.addSuppressed(e);
+      reason.addSuppressed(e);
     }
   }
 
@@ -216,7 +216,8 @@ final class Transfer {
       }
     }
     try {
-      to.setOwner(made, Optional.of(original.owner()), Optional.of(original.group()), Links.KEEP);
+      to.setOwner(
+          made, Optional.of(original.owner()), Optional.of(original.group()), LinkPolicy.KEEP);
     } catch (SkerryException e) {
       if (!NOT_GRANTED.contains(e.errorCode())) {
         throw e;
@@ -225,7 +226,8 @@ final class Transfer {
     if (!original.isSymbolicLink()) {
       copyRights(original, made);
     }
-    to.setTimes(made, Optional.of(original.atime()), Optional.of(original.mtime()), Links.KEEP);
+    to.setTimes(
+        made, Optional.of(original.atime()), Optional.of(original.mtime()), LinkPolicy.KEEP);
   }
 
   /// Where the access lists cannot be set, as when nobody there knows their names, the group gets
@@ -235,7 +237,7 @@ final class Transfer {
     if (!original.hasAcl() && !now.hasAcl() && !original.isDirectory()) {
       return;
     }
-    AccessLists lists = from.attributes().acl(sourcePath);
+    FileAcls lists = from.attributes().acl(sourcePath);
     try {
       to.attributes().setAcl(made, lists.access());
       if (original.isDirectory()) {
@@ -258,7 +260,7 @@ final class Transfer {
 
   void move() throws IOException {
     if (sourcePath.equals(targetPath) && source.getFileSystem().equals(target.getFileSystem())) {
-      Attributes.stat(source, Links.KEEP);
+      Attributes.stat(source, LinkPolicy.KEEP);
       return;
     }
     if (!sameNamespace()) {
@@ -273,14 +275,14 @@ final class Transfer {
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.CROSS_NAMESPACE) {
-        throw Problems.of(e, source, target);
+        throw NioExceptions.of(e, source, target);
       }
       moveFar();
     }
   }
 
   private void moveNear() throws IOException {
-    FileStatus original = from.stat(sourcePath, Links.KEEP);
+    FileStatus original = from.stat(sourcePath, LinkPolicy.KEEP);
     Optional<FileStatus> there = there();
     if (there.isPresent() && same(original, there.get())) {
       return;
@@ -299,7 +301,7 @@ final class Transfer {
       throw new AtomicMoveNotSupportedException(
           source.toString(), target.toString(), ErrorCode.CROSS_NAMESPACE.text());
     }
-    FileStatus original = Attributes.stat(source, Links.KEEP);
+    FileStatus original = Attributes.stat(source, LinkPolicy.KEEP);
     if (there().filter(there -> same(original, there)).isPresent()) {
       return;
     }
@@ -307,10 +309,10 @@ final class Transfer {
       requireEmpty();
     }
     Options.Copying whole =
-        new Options.Copying(options.replace(), /* attributes= */ true, false, Links.KEEP);
-    new Transfer(source, target, whole).copy(Links.KEEP);
+        new Options.Copying(options.replace(), /* attributes= */ true, false, LinkPolicy.KEEP);
+    new Transfer(source, target, whole).copy(LinkPolicy.KEEP);
     try {
-      if (from.stat(sourcePath, Links.KEEP).inode() != original.inode()) {
+      if (from.stat(sourcePath, LinkPolicy.KEEP).inode() != original.inode()) {
         return; // it is the copy, if two addresses lead to one cluster; or somebody else's file
       }
       String copied = PinnedPath.of(sourcePath, original.inode());
@@ -321,14 +323,15 @@ final class Transfer {
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.STALE) {
-        throw Problems.of(e, source);
+        throw NioExceptions.of(e, source);
       }
     }
   }
 
   /// Only an empty directory can be moved by copying it, as everywhere in `java.nio.file`.
   private void requireEmpty() throws IOException {
-    Iterator<FileStatus> entries = Problems.about(source, () -> from.list(sourcePath).iterator());
+    Iterator<FileStatus> entries =
+        NioExceptions.about(source, () -> from.list(sourcePath).iterator());
     if (entries.hasNext()) {
       throw new DirectoryNotEmptyException(source.toString());
     }

@@ -1,7 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.FileAttributes;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The extended attributes of a file whose names begin with "user.", without that.
-record UserView(SkerryPath path, Links links) implements UserDefinedFileAttributeView {
+record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAttributeView {
   private static final String PREFIX = "user.";
 
   @Override
@@ -27,8 +27,8 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
 
   /// Where the attributes are: a link has none of its own.
   private String located() throws IOException {
-    if (links == Links.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
-      throw Problems.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
+    if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
+      throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
     }
     return path.located();
   }
@@ -36,7 +36,7 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
   @Override
   public List<String> list() throws IOException {
     String located = located();
-    return Problems.about(
+    return NioExceptions.about(
         path,
         () -> {
           List<String> names = new ArrayList<>();
@@ -52,7 +52,7 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
   Map<String, byte[]> all() throws IOException {
     String located = located();
     Map<String, byte[]> values = new LinkedHashMap<>();
-    Problems.about(path, () -> attributes().all(located))
+    NioExceptions.about(path, () -> attributes().all(located))
         .forEach(
             (name, value) -> {
               if (name.startsWith(PREFIX)) {
@@ -64,7 +64,7 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
 
   byte[] value(String name) throws IOException {
     String located = located();
-    return Problems.about(path, () -> attributes().get(located, PREFIX + name));
+    return NioExceptions.about(path, () -> attributes().get(located, PREFIX + name));
   }
 
   @Override
@@ -93,7 +93,7 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
     String located = located();
     byte[] value = new byte[source.remaining()];
     source.duplicate().get(value);
-    Problems.doing(
+    NioExceptions.doing(
         path, () -> attributes().set(located, PREFIX + name, value, FileAttributes.Existing.ANY));
     source.position(source.limit());
     return value.length;
@@ -102,6 +102,6 @@ record UserView(SkerryPath path, Links links) implements UserDefinedFileAttribut
   @Override
   public void delete(String name) throws IOException {
     String located = located();
-    Problems.doing(path, () -> attributes().remove(located, PREFIX + name));
+    NioExceptions.doing(path, () -> attributes().remove(located, PREFIX + name));
   }
 }

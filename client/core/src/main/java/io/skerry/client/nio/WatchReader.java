@@ -3,7 +3,7 @@ package io.skerry.client.nio;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileSystem;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
 import io.skerry.proto.types.ErrorCode;
@@ -104,7 +104,7 @@ final class WatchReader {
   /// Goes on from now; what was between is not known. A tree may have lost its name meanwhile.
   private void again() throws SkerryException {
     FileSystem files = service.fileSystem().files();
-    long there = files.stat(watched, Links.FOLLOW).inode();
+    long there = files.stat(watched, LinkPolicy.FOLLOW).inode();
     ChangeFeed fresh = files.watch(watched);
     feed.close();
     feed = fresh;

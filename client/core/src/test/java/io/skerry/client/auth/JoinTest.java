@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.stub.StreamObserver;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedServer;
+import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
@@ -44,15 +44,15 @@ final class JoinTest {
     private final Queue<Throwable> refusals = new ConcurrentLinkedQueue<>();
 
     @Override
-    public void join(JoinRequest request, StreamObserver<JoinReply> answer) {
+    public void join(JoinRequest request, StreamObserver<JoinReply> response) {
       seen.add(request);
       Throwable refusal = refusals.poll();
       if (refusal != null) {
-        answer.onError(refusal);
+        response.onError(refusal);
         return;
       }
-      answer.onNext(signed(request));
-      answer.onCompleted();
+      response.onNext(signed(request));
+      response.onCompleted();
     }
 
     private JoinReply signed(JoinRequest request) {
@@ -90,13 +90,13 @@ final class JoinTest {
         .text();
   }
 
-  private PlayedServer server(Role role) throws Exception {
-    return new PlayedServer(authority.identity(role, "m1").joinContext(), joining);
+  private FakeServer server(Role role) throws Exception {
+    return new FakeServer(authority.identity(role, "m1").joinContext(), joining);
   }
 
   @Test
   void joiningGivesAnIdentity() throws Exception {
-    try (PlayedServer server = server(Role.METADATA)) {
+    try (FakeServer server = server(Role.METADATA)) {
       JoinedIdentity joined =
           JoinClient.join(
               token(authority.certificate(), server.address()),
@@ -110,8 +110,8 @@ final class JoinTest {
 
   @Test
   void theLeaderIsFollowed() throws Exception {
-    try (PlayedServer server = server(Role.METADATA);
-        PlayedServer leader = server(Role.METADATA)) {
+    try (FakeServer server = server(Role.METADATA);
+        FakeServer leader = server(Role.METADATA)) {
       joining.refusals.add(ErrorTrailer.exception(ErrorCode.NOT_LEADER, "no", leader.address()));
       String text = token(authority.certificate(), server.address());
       assertEquals("s1", JoinClient.join(text, List.of(), Duration.ofSeconds(10)).name());
@@ -120,7 +120,7 @@ final class JoinTest {
 
   @Test
   void p5AnotherClusterNeverSeesTheSecret() throws Exception {
-    try (PlayedServer server = server(Role.METADATA)) {
+    try (FakeServer server = server(Role.METADATA)) {
       String text = token(new TestAuthority().certificate(), server.address());
       SkerryException e =
           assertThrows(
@@ -132,7 +132,7 @@ final class JoinTest {
 
   @Test
   void p5AStorageNodeOfTheClusterNeverSeesTheSecret() throws Exception {
-    try (PlayedServer server = server(Role.STORAGE)) {
+    try (FakeServer server = server(Role.STORAGE)) {
       String text = token(authority.certificate(), server.address());
       assertThrows(
           SkerryException.class, () -> JoinClient.join(text, List.of(), Duration.ofSeconds(1)));
@@ -142,7 +142,7 @@ final class JoinTest {
 
   @Test
   void aRefusedTokenIsNotTriedAgain() throws Exception {
-    try (PlayedServer server = server(Role.METADATA)) {
+    try (FakeServer server = server(Role.METADATA)) {
       joining.refusals.add(ErrorTrailer.exception(ErrorCode.TOKEN_REFUSED, "used already"));
       String text = token(authority.certificate(), server.address());
       SkerryException e =

@@ -20,9 +20,9 @@ class ProfilesTest {
 
   @BeforeEach
   void describeALocalCluster() throws IOException {
-    Path folder = Files.createDirectory(directory.resolve(LocalFile.FOLDER));
+    Path dir = Files.createDirectory(directory.resolve(LocalClusterFile.DIR));
     Files.writeString(
-        folder.resolve(LocalFile.FILE),
+        dir.resolve(LocalClusterFile.FILE),
         """
         cluster: here
         servers: ["h:1", "h:2"]
@@ -33,7 +33,7 @@ class ProfilesTest {
   }
 
   private Profile named(String wanted) {
-    return new Profiles(new Surroundings(Map.of(), directory, directory)).named(wanted);
+    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).named(wanted);
   }
 
   @Test
@@ -94,11 +94,11 @@ class ProfilesTest {
     Path file = directory.resolve("config.yaml");
     String usual = "clusters: {far: {servers: [\"h:3\"], contentCacheSize: 100MiB}}";
     Files.writeString(file, usual);
-    Path folder = directory.resolve(".cache/skerry/content");
-    assertEquals(Optional.of(new ContentCache(folder, 100 << 20)), configured(file).content());
+    Path dir = directory.resolve(".cache/skerry/content");
+    assertEquals(Optional.of(new ContentCache(dir, 100 << 20)), configured(file).content());
     Files.writeString(file, usual.replace("100MiB", "64MiB, contentCacheDir: here"));
-    folder = directory.resolve("here");
-    assertEquals(Optional.of(new ContentCache(folder, 64 << 20)), configured(file).content());
+    dir = directory.resolve("here");
+    assertEquals(Optional.of(new ContentCache(dir, 64 << 20)), configured(file).content());
     Files.writeString(file, usual.replace("100", "63"));
     ConfigurationException refused =
         assertThrows(ConfigurationException.class, () -> configured(file));
@@ -107,7 +107,7 @@ class ProfilesTest {
 
   private Profile configured(Path file) {
     Map<String, String> variables = Map.of("SKERRY_CONFIG", file.toString());
-    return new Profiles(new Surroundings(variables, directory, directory)).named("far");
+    return new Profiles(new ProcessEnvironment(variables, directory, directory)).named("far");
   }
 
   @Test

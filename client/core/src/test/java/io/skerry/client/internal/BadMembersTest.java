@@ -11,17 +11,17 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedFiles;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
-import io.skerry.client.fake.PlayedStorage.Trick;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeFiles;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Trick;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.OpenFileReply;
-import io.skerry.proto.types.CodedRow;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.StripeRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -37,12 +37,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 final class BadMembersTest {
   private static final String PATH = "/demo/file";
-  private static final Coding CODING = new Coding(2, 2);
-  private static final int FIRST_FRAGMENT = 1_000;
+  private static final ErasureScheme CODING = new ErasureScheme(2, 2);
+  private static final int FIRST_SHARD = 1_000;
   private static final int NOWHERE = 0;
 
-  private final PlayedCluster cluster = new PlayedCluster();
-  private final byte[] content = new byte[2 * PlayedFiles.BLOCK_BYTES];
+  private final FakeCluster cluster = new FakeCluster();
+  private final byte[] content = new byte[2 * FakeFiles.BLOCK_BYTES];
 
   BadMembersTest() throws Exception {
     write(1);
@@ -61,7 +61,7 @@ final class BadMembersTest {
     cluster.close();
   }
 
-  private PlayedStorage node(int node) {
+  private FakeStorage node(int node) {
     return cluster.storages().get(node - 1);
   }
 
@@ -80,11 +80,11 @@ final class BadMembersTest {
     List<ChunkGrant> grants = new ArrayList<>();
     for (int i = 0; i < nodes.length; i++) {
       if (nodes[i] != NOWHERE) {
-        byte[] block = new CodedRow(CODING, i, 0, 1).block(blocks).orElseThrow();
-        node(nodes[i]).keep(FIRST_FRAGMENT + i, List.of(ByteString.copyFrom(block)));
+        byte[] block = new StripeRow(CODING, i, 0, 1).block(blocks).orElseThrow();
+        node(nodes[i]).keep(FIRST_SHARD + i, List.of(ByteString.copyFrom(block)));
         grants.add(
             ChunkGrant.newBuilder()
-                .setChunk(fragment(i))
+                .setChunk(shard(i))
                 .addMembers(MemberMac.newBuilder().setNode(nodes[i]))
                 .build());
       }
@@ -92,15 +92,15 @@ final class BadMembersTest {
     cluster.files().answerOpens(reply -> coded(reply).addAllGrants(grants));
   }
 
-  private static ChunkId fragment(int number) {
-    return ChunkId.newBuilder().setHigh(1).setLow(FIRST_FRAGMENT + number).build();
+  private static ChunkId shard(int number) {
+    return ChunkId.newBuilder().setHigh(1).setLow(FIRST_SHARD + number).build();
   }
 
   private static OpenFileReply.Builder coded(OpenFileReply.Builder reply) {
     reply
         .addCodedBuilder()
         .setChunk(reply.getGrants(0).getChunk())
-        .setFirst(fragment(0))
+        .setFirst(shard(0))
         .setData(CODING.data())
         .setParity(CODING.parity());
     return reply;

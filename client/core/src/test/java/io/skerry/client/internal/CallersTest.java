@@ -9,8 +9,8 @@ import io.grpc.Context;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.client.internal.write.ContentWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class CallersTest {
   private static final String PATH = "/demo/file";
-  private final PlayedCluster cluster = new PlayedCluster();
+  private final FakeCluster cluster = new FakeCluster();
   private final byte[] content = new byte[10_000];
 
   CallersTest() throws Exception {}
@@ -60,8 +60,8 @@ final class CallersTest {
       new Thread(read).start();
       await().until(() -> cluster.skerry().statistics().hedgedReads() > 0);
       stream.close();
-      String why = assertThrows(ExecutionException.class, read::get).toString();
-      assertTrue(why.contains("closed"), why);
+      String reason = assertThrows(ExecutionException.class, read::get).toString();
+      assertTrue(reason.contains("closed"), reason);
 
       cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
       assertArrayEquals(content, reader.stream().readAllBytes());

@@ -9,9 +9,9 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedFiles;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeFiles;
+import io.skerry.client.fake.FakeStorage.Mood;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Timeout;
 final class CompressedContentTest {
   private static final String PATH = "/demo/file";
 
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
 
   @SuppressWarnings("NullAway.Init")
   CompressedContentTest() {}
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     cluster.files().compress();
   }
 
@@ -124,17 +124,18 @@ final class CompressedContentTest {
 
   @Test
   void smallFilesKeptByTheServiceAreCompressedWhereTheyAreOneBlock() throws Exception {
-    cluster.files().keepInline(3 * PlayedFiles.BLOCK_BYTES, 3 * PlayedFiles.BLOCK_BYTES);
-    for (int length : new int[] {1, 3_000, PlayedFiles.BLOCK_BYTES, 10_000}) {
+    cluster.files().keepInline(3 * FakeFiles.BLOCK_BYTES, 3 * FakeFiles.BLOCK_BYTES);
+    for (int length : new int[] {1, 3_000, FakeFiles.BLOCK_BYTES, 10_000}) {
       byte[] content = new byte[length];
       Arrays.fill(content, (byte) 'x');
       write(content);
       assertArrayEquals(content, read());
       int commits = cluster.files().commits().size();
-      int sealed = cluster.files().commits().get(commits - 1).getChunks(0).getSealed().size();
-      assertEquals(length == 3_000 || length == 4_096, sealed < length, length + ": " + sealed);
+      int encrypted = cluster.files().commits().get(commits - 1).getChunks(0).getSealed().size();
+      assertEquals(
+          length == 3_000 || length == 4_096, encrypted < length, length + ": " + encrypted);
     }
-    cluster.files().keepInline(PlayedFiles.BLOCK_BYTES, 0);
+    cluster.files().keepInline(FakeFiles.BLOCK_BYTES, 0);
     byte[] refused = new byte[4_000];
     write(refused);
     assertArrayEquals(refused, read());

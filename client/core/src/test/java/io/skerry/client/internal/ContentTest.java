@@ -13,11 +13,11 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedFiles;
-import io.skerry.client.fake.PlayedServer;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeFiles;
+import io.skerry.client.fake.FakeServer;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
@@ -40,10 +40,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ContentTest {
   private static final String PATH = "/demo/file";
 
-  private PlayedCluster cluster;
-  private PlayedFiles files;
-  private List<PlayedStorage> storages;
-  private List<PlayedServer> servers;
+  private FakeCluster cluster;
+  private FakeFiles files;
+  private List<FakeStorage> storages;
+  private List<FakeServer> servers;
   private Skerry skerry;
 
   @SuppressWarnings("NullAway.Init")
@@ -51,7 +51,7 @@ final class ContentTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     files = cluster.files();
     storages = cluster.storages();
     servers = cluster.servers();
@@ -172,9 +172,9 @@ final class ContentTest {
     files.longChunks();
     storages.get(1).mood(mood);
     roundTrip(2_500_000);
-    int copies = mood == Mood.WELL ? 3 : 2;
+    int replicas = mood == Mood.WELL ? 3 : 2;
     assertEquals(3, files.commits().get(0).getChunksCount());
-    assertEquals(copies, files.commits().get(0).getChunks(0).getReceiptsCount());
+    assertEquals(replicas, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
   @Test
@@ -366,12 +366,12 @@ final class ContentTest {
     byte[] content = bytes(2_000_000);
     write(content);
     ExecutorService threads = Executors.newFixedThreadPool(6);
-    List<Future<byte[]>> copies = new ArrayList<>();
+    List<Future<byte[]>> replicas = new ArrayList<>();
     try (FileReader reader = skerry.files().open(PATH)) {
       for (int i = 0; i < 6; i++) {
-        copies.add(threads.submit(() -> reader.stream().readAllBytes()));
+        replicas.add(threads.submit(() -> reader.stream().readAllBytes()));
       }
-      for (Future<byte[]> copy : copies) {
+      for (Future<byte[]> copy : replicas) {
         assertArrayEquals(content, copy.get());
       }
     } finally {

@@ -12,9 +12,9 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedFiles;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeFiles;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ErrorCode;
@@ -32,16 +32,16 @@ final class InlineContentTest {
   private static final String PATH = "/demo/file";
 
   /// Several blocks of the played service.
-  private static final int INLINE = 3 * PlayedFiles.BLOCK_BYTES;
+  private static final int INLINE = 3 * FakeFiles.BLOCK_BYTES;
 
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
 
   @SuppressWarnings("NullAway.Init")
   InlineContentTest() {}
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     cluster.files().keepInline(INLINE, INLINE);
   }
 

@@ -12,7 +12,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
+import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.internal.layout.FileRange;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class PausedStreamsTest {
   private static final String PATH = "/demo/file";
 
   /// @return its chunks
-  private static int write(PlayedCluster cluster) throws SkerryException {
+  private static int write(FakeCluster cluster) throws SkerryException {
     int before = cluster.storages().get(0).chunks();
     CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
@@ -39,7 +39,7 @@ final class PausedStreamsTest {
 
   @Test
   void theyLeaveWritersTheMemoryForWholeChunks() throws Exception {
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       cluster.files().longChunks();
       int chunks = write(cluster);
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
@@ -55,7 +55,7 @@ final class PausedStreamsTest {
   void manyHoldNoMoreThanTheClientMayAndAllGoOn() throws Exception {
     byte[] content = new byte[1_200_000];
     new Random(1).nextBytes(content);
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       cluster.files().longChunks();
       FileSystem files = cluster.skerry().files();
       try (FileWriter writer = files.create(PATH, CreateOptions.defaults().withAllReceipts())) {
@@ -84,8 +84,8 @@ final class PausedStreamsTest {
 
   @Test
   void fourFetchAllTheyMayAheadAndLeaveOthersWholeRanges() throws Exception {
-    int range = FileRange.BYTES_MAX;
-    try (PlayedCluster cluster = new PlayedCluster();
+    int range = FileRange.MAX_BYTES;
+    try (FakeCluster cluster = new FakeCluster();
         Skerry skerry = Skerry.connect(cluster.config().withMemoryBytes(64 << 20))) {
       cluster.files().longChunks();
       try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
@@ -114,7 +114,7 @@ final class PausedStreamsTest {
 
   @Test
   void oneThatIsClosedDoesNotLookAsIfTheFileHadEnded() throws Exception {
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       write(cluster);
       FileSystem files = cluster.skerry().files();
       try (FileReader reader = files.open(PATH)) {
@@ -129,7 +129,7 @@ final class PausedStreamsTest {
   void whoJumpsGetsLittleMoreThanHeReads() throws Exception {
     byte[] content = new byte[3_000_000];
     new Random(1).nextBytes(content);
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       FileSystem files = cluster.skerry().files();
       try (FileWriter writer = files.create(PATH, CreateOptions.defaults())) {
         writer.write(content);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.FileType;
@@ -58,7 +58,7 @@ class AclMappingTest {
   }
 
   /// The rules of the service for a file of alice's and the group staff.
-  private static AccessLists posix(List<AclEntry> list) {
+  private static FileAcls posix(List<AclEntry> list) {
     int mode = right(list, Tag.OWNER) << 6 | right(list, Tag.OTHER);
     FileStatus file =
         new FileStatus(
@@ -81,7 +81,7 @@ class AclMappingTest {
             0,
             true,
             0);
-    return new AccessLists(file, list, List.of());
+    return new FileAcls(file, list, List.of());
   }
 
   /// The rules of NFSv4: the first entry that fits and names the permission decides.
@@ -170,7 +170,7 @@ class AclMappingTest {
             entry(
                 allows ? AclEntryType.ALLOW : AclEntryType.DENY,
                 all.get(random.nextInt(all.size())),
-                AclRights.denied(random.nextInt(8)),
+                AclPermissions.denied(random.nextInt(8)),
                 Set.of()));
       }
       try {
@@ -197,11 +197,11 @@ class AclMappingTest {
         .build();
   }
 
-  private static void refused(String why, java.nio.file.attribute.AclEntry... entries) {
+  private static void refused(String reason, java.nio.file.attribute.AclEntry... entries) {
     AclMapping.Inexpressible refusal =
         assertThrows(
             AclMapping.Inexpressible.class, () -> AclMapping.toPosix(List.of(entries), false));
-    assertTrue(String.valueOf(refusal.getMessage()).contains(why), refusal::toString);
+    assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal::toString);
   }
 
   @Test
@@ -217,7 +217,7 @@ class AclMappingTest {
     refused(
         "bob may do would depend on being GROUP@",
         entry(allow, bob, read, Set.of()),
-        entry(allow, Accounts.OWNER, AclRights.denied(7), Set.of()),
-        entry(allow, Accounts.OWNING_GROUP, AclRights.denied(6), Set.of()));
+        entry(allow, Accounts.OWNER, AclPermissions.denied(7), Set.of()),
+        entry(allow, Accounts.OWNING_GROUP, AclPermissions.denied(6), Set.of()));
   }
 }

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClosedChannelTest {
   private static final int LENGTH = 100_000;
 
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
   private FileSystem paths;
   private Path file;
 
@@ -50,7 +50,7 @@ final class ClosedChannelTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     paths =
         FileSystems.newFileSystem(
             URI.create("skerry://played/"), Map.of("client", cluster.config()));
@@ -72,7 +72,7 @@ final class ClosedChannelTest {
   }
 
   private int readsOfAll() {
-    return cluster.storages().stream().mapToInt(PlayedStorage::reads).sum();
+    return cluster.storages().stream().mapToInt(FakeStorage::reads).sum();
   }
 
   /// Begins to read, and returns when the request has reached a node that says nothing.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The streams from which a mount's files are read, and the bound of their memory. Programs keep
 /// files open for days that they have read once, so those that rest make way for a new one.
 final class OpenStreams {
-  static final int STREAMS_MAX = 16;
+  static final int MAX_STREAMS = 16;
   static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final LongSupplier clock;
@@ -31,7 +31,7 @@ final class OpenStreams {
     // Even if there is room here: what they have fetched ahead counts against the library's memory.
     streams.stream().filter(it -> it.rests(REST_NANOS)).forEach(StreamWindows::end);
     streams.removeIf(StreamWindows::ended);
-    if (streams.size() == STREAMS_MAX) {
+    if (streams.size() == MAX_STREAMS) {
       return null;
     }
     StreamWindows begun = new StreamWindows(content, position, size, clock);

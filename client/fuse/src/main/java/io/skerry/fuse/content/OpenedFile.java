@@ -1,17 +1,17 @@
 package io.skerry.fuse.content;
 
+import io.skerry.client.CommitAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.GivenAttributes;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.content.DirtyBytes.Stretch;
+import io.skerry.fuse.content.DirtyBuffer.Stretch;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
-import io.skerry.fuse.protocol.OldPages.Range;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
-import io.skerry.fuse.tree.KernelPages;
+import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
+import io.skerry.fuse.tree.PageCacheState;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -28,16 +28,16 @@ import java.util.function.LongConsumer;
 /// of writing sticks until the file is opened for writing again.
 public final class OpenedFile {
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final int READS_MAX = 64;
+  private static final int MAX_READS = 64;
 
   private final OpenedFiles all;
   private final Node node;
-  private final KernelPages pages;
-  private final Uncommitted uncommitted;
+  private final PageCacheState pages;
+  private final UncommittedWrites uncommitted;
 
   final AtomicInteger holders = new AtomicInteger();
 
-  private final FileHold hold;
+  private final FileLease hold;
   private boolean gone;
 
   private final Writers writers;
@@ -53,8 +53,8 @@ public final class OpenedFile {
     this.all = all;
     this.node = node;
     this.pages = node.pages();
-    this.uncommitted = new Uncommitted(all.dirtyBytes);
-    this.hold = new FileHold(all.nodes, all.early, node);
+    this.uncommitted = new UncommittedWrites(all.dirtyBytes);
+    this.hold = new FileLease(all.nodes, all.early, node);
     this.writers = new Writers(hold);
   }
 
@@ -79,14 +79,14 @@ public final class OpenedFile {
   }
 
   /// Opens what was committed last.
-  synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseFailure {
+  synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseException {
     if (uncommitted.partlyAppended()) {
       commit();
     }
     show(hold.open(as, path));
   }
 
-  synchronized void openToWrite(FileSystem as, String path) throws SkerryException, FuseFailure {
+  synchronized void openToWrite(FileSystem as, String path) throws SkerryException, FuseException {
     FileEditor opened = hold.edit(as, path);
     if (uncommitted.isEmpty()) {
       made(as, opened);
@@ -187,7 +187,7 @@ public final class OpenedFile {
   ///
   /// @param sized is told the size of the content that is read, before anything can change that
   public int read(long position, MemorySegment target, LongConsumer sized)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     for (int tries = 1; ; tries++) {
       try {
         if (tries == 1) {
@@ -199,7 +199,7 @@ public final class OpenedFile {
           return readOnce(position, target, sized);
         }
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || tries == READS_MAX) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || tries == MAX_READS) {
           throw e;
         }
       }
@@ -207,7 +207,7 @@ public final class OpenedFile {
   }
 
   private int readOnce(long position, MemorySegment target, LongConsumer sized)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     long to = position + target.byteSize();
     Optional<ReadAhead> source;
     List<Stretch> newer;
@@ -217,7 +217,7 @@ public final class OpenedFile {
         writeBack(); // an outage or a full quota is no reason for a reader to lose them
       }
       if (uncommitted.hide(to, committedSize)) {
-        throw new FuseFailure(Errno.EIO);
+        throw new FuseException(Errno.EIO);
       }
       source = version().map(ReadAhead::forOneRead);
       newer = uncommitted.over(position, to);
@@ -233,7 +233,7 @@ public final class OpenedFile {
     return wanted;
   }
 
-  private Optional<ReadAhead> version() throws SkerryException, FuseFailure {
+  private Optional<ReadAhead> version() throws SkerryException, FuseException {
     if (version.isEmpty() && committedSize > 0) {
       show(hold.openAgain(0, 0));
     }
@@ -288,7 +288,7 @@ public final class OpenedFile {
   public synchronized Optional<FileStatus> commit() throws SkerryException {
     failures.requireUsable();
     if (!uncommitted.isEmpty()) {
-      sticking(() -> store(GivenAttributes.NONE));
+      sticking(() -> store(CommitAttributes.NONE));
     }
     return hold.known();
   }
@@ -311,18 +311,18 @@ public final class OpenedFile {
   /// owns it and it was he who opened it for writing last.
   ///
   /// @return the file after it; empty if it has not got them by this
-  public synchronized Optional<FileStatus> commit(FileSystem as, GivenAttributes given)
+  public synchronized Optional<FileStatus> commit(FileSystem as, CommitAttributes given)
       throws SkerryException {
     failures.requireUsable();
     if (uncommitted.isEmpty()) {
       return Optional.empty();
     }
     boolean other = !given.in(hold.last());
-    sticking(() -> store(as == hold.writer().files() ? given : GivenAttributes.NONE));
+    sticking(() -> store(as == hold.writer().files() ? given : CommitAttributes.NONE));
     return Optional.of(hold.last()).filter(status -> other && given.in(status));
   }
 
-  private void store(GivenAttributes given) throws SkerryException {
+  private void store(CommitAttributes given) throws SkerryException {
     handOn();
     FileEditor writer = writers.get(uncommitted.appending());
     writer.sync(given);
@@ -342,7 +342,7 @@ public final class OpenedFile {
   private void storeOrKeep() throws SkerryException {
     List<Stretch> kept = uncommitted.copies();
     try {
-      store(GivenAttributes.NONE);
+      store(CommitAttributes.NONE);
     } catch (SkerryException e) {
       if (kept.isEmpty() || !WriteBack.PASSING.contains(e.errorCode())) {
         throw e;
@@ -355,11 +355,11 @@ public final class OpenedFile {
 
   /// Commits, then finds where data begins, or a hole; the end of the file is one.
   ///
-  /// @throws FuseFailure ENXIO if there is none from this place on
-  public synchronized long seek(long offset, boolean hole) throws SkerryException, FuseFailure {
+  /// @throws FuseException ENXIO if there is none from this place on
+  public synchronized long seek(long offset, boolean hole) throws SkerryException, FuseException {
     commit();
     if (offset < 0 || offset >= committedSize) {
-      throw new FuseFailure(Errno.ENXIO);
+      throw new FuseException(Errno.ENXIO);
     }
     return version().orElseThrow().next(offset, hole);
   }

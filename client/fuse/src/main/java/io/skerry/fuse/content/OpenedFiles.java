@@ -3,8 +3,8 @@ package io.skerry.fuse.content;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.prefetch.EarlyOpens;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.prefetch.PrefetchedFiles;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import java.util.List;
@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 /// All files that are open in the mount, one object for each file, and what they may use together.
 public final class OpenedFiles {
   final NodeTable nodes;
-  final EarlyOpens early;
+  final PrefetchedFiles early;
   final OpenStreams streams = new OpenStreams(System::nanoTime);
   final AtomicLong dirtyBytes = new AtomicLong();
   final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();
 
-  public OpenedFiles(NodeTable nodes, EarlyOpens early, Consumer<String> log) {
+  public OpenedFiles(NodeTable nodes, PrefetchedFiles early, Consumer<String> log) {
     this.nodes = nodes;
     this.early = early;
     this.log = log;
@@ -38,7 +38,7 @@ public final class OpenedFiles {
   /// @param files as the caller may use them
   /// @throws SkerryException if it cannot be opened so; then no handle was taken
   public OpenedFile open(FileSystem files, Node node, String path, boolean read, boolean write)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     OpenedFile file = hold(node);
     try {
       if (write) {
@@ -48,7 +48,7 @@ public final class OpenedFiles {
         file.openToRead(files, path);
       }
       return file;
-    } catch (SkerryException | FuseFailure | RuntimeException e) {
+    } catch (SkerryException | FuseException | RuntimeException e) {
       release(file);
       throw e;
     }
@@ -56,10 +56,10 @@ public final class OpenedFiles {
 
   /// To open it: by its name, so that the way there counts; without any only what is open is opened
   /// again.
-  public String path(FileSystem files, Node node) throws FuseFailure {
+  public String path(FileSystem files, Node node) throws FuseException {
     try {
       return nodes.path(node);
-    } catch (FuseFailure e) {
+    } catch (FuseException e) {
       return of(node).flatMap(file -> file.byNumber(files)).orElseThrow(() -> e);
     }
   }

@@ -5,9 +5,9 @@ import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 import io.skerry.client.ContentLocation;
 import io.skerry.client.FileReader;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.prefetch.EarlyOpens;
+import io.skerry.fuse.prefetch.PrefetchedFiles;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
@@ -22,22 +22,22 @@ final class ReadAhead {
   private static final int STREAK = 2;
 
   /// Then a read asks for its bytes by itself. Less would fetch them twice over a thin line.
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// Searches go twice as far with each step: who walks through all holes of a file must not be
   /// told all its rest each time.
-  private static final long SEARCH_BYTES_MIN = 64 << 10;
+  private static final long MIN_SEARCH_BYTES = 64 << 10;
 
   private final SharedReader shared;
   private final FileReader reader;
   private final OpenStreams all;
-  private final EarlyOpens early;
+  private final PrefetchedFiles early;
   private @Nullable StreamWindows stream;
   private long expected;
   private int streak;
   private boolean closed;
 
-  ReadAhead(SharedReader shared, OpenStreams all, EarlyOpens early) {
+  ReadAhead(SharedReader shared, OpenStreams all, PrefetchedFiles early) {
     this.shared = shared;
     this.reader = shared.retain();
     this.all = all;
@@ -46,10 +46,10 @@ final class ReadAhead {
 
   /// Where the next hole begins, or the next data, from a place within the file on.
   ///
-  /// @throws FuseFailure ENXIO if no data follows
-  long next(long offset, boolean hole) throws SkerryException, FuseFailure {
+  /// @throws FuseException ENXIO if no data follows
+  long next(long offset, boolean hole) throws SkerryException, FuseException {
     long from = offset;
-    for (long span = SEARCH_BYTES_MIN; from < reader.size(); from += span, span *= 2) {
+    for (long span = MIN_SEARCH_BYTES; from < reader.size(); from += span, span *= 2) {
       for (ContentLocation piece : reader.locations(from, span)) {
         if (piece.hole() == hole) {
           return piece.position();
@@ -57,7 +57,7 @@ final class ReadAhead {
       }
     }
     if (!hole) {
-      throw new FuseFailure(Errno.ENXIO);
+      throw new FuseException(Errno.ENXIO);
     }
     return reader.size();
   }
@@ -99,7 +99,7 @@ final class ReadAhead {
   private int streamed(long position, MemorySegment target) throws SkerryException {
     StreamWindows windows = streamFor(position, target.byteSize());
     try {
-      return windows == null ? 0 : windows.copy(position, target, PATIENCE);
+      return windows == null ? 0 : windows.copy(position, target, TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       String path = reader.status().path();

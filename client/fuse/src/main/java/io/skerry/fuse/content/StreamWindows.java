@@ -44,12 +44,12 @@ final class StreamWindows {
 
   /// Fills the target with a stretch that lies within the file.
   ///
-  /// @param patience with others who read on; the stream has deadlines for each of its ranges only
+  /// @param timeout with others who read on; the stream has deadlines for each of its ranges only
   /// @return how many of its first bytes; not all if they are gone or the stream has ended, none if
   ///   others hold it too long
-  int copy(long position, MemorySegment target, Duration patience) throws InterruptedException {
+  int copy(long position, MemorySegment target, Duration timeout) throws InterruptedException {
     int length = (int) target.byteSize();
-    if (!lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+    if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
       return 0;
     }
     try {

@@ -16,13 +16,13 @@ final class WriteFailures {
     return count;
   }
 
-  /// @param why also what no call of the library is to throw
-  void happened(Throwable why) {
+  /// @param reason also what no call of the library is to throw
+  void happened(Throwable reason) {
     last =
         Optional.of(
-            why instanceof SkerryException failure
+            reason instanceof SkerryException failure
                 ? failure
-                : new SkerryException(ErrorCode.INTERNAL, "", "writing failed: " + why, why));
+                : new SkerryException(ErrorCode.INTERNAL, "", "writing failed: " + reason, reason));
     count++;
     sticks = true;
   }

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 /// The editors of an open file: one writes at any place, the other to the end, where others may
 /// write in between. One part of {@link OpenedFile}, which guards it.
 final class Writers {
-  private final FileHold hold;
+  private final FileLease hold;
   private Optional<FileEditor> editor = Optional.empty();
   private Optional<FileEditor> appender = Optional.empty();
 
   /// One that has failed and still holds the file, and the right to write it.
   private Optional<FileEditor> spent = Optional.empty();
 
-  Writers(FileHold hold) {
+  Writers(FileLease hold) {
     this.hold = hold;
   }
 
@@ -64,8 +64,8 @@ final class Writers {
     return editor.get();
   }
 
-  void write(boolean appending, List<DirtyBytes.Stretch> stretches) throws SkerryException {
-    for (DirtyBytes.Stretch stretch : stretches) {
+  void write(boolean appending, List<DirtyBuffer.Stretch> stretches) throws SkerryException {
+    for (DirtyBuffer.Stretch stretch : stretches) {
       get(appending).write(stretch.position(), stretch.content(), 0, stretch.length());
     }
   }

@@ -15,14 +15,14 @@ final class Descriptor implements AutoCloseable {
   private static final int READ_WRITE = 2;
   private static final int CLOSE_ON_EXEC = 02000000;
 
-  private static final MethodHandle OPEN = Native.variadic("open", 2, JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle CLOSE = Native.function("close", JAVA_INT, JAVA_INT);
+  private static final MethodHandle OPEN = Libc.variadic("open", 2, JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle CLOSE = Libc.function("close", JAVA_INT, JAVA_INT);
   private static final MethodHandle READ =
-      Native.function("read", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+      Libc.function("read", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
   private static final MethodHandle WRITE =
-      Native.function("write", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+      Libc.function("write", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
   private static final MethodHandle IOCTL =
-      Native.variadic("ioctl", 2, JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS);
+      Libc.variadic("ioctl", 2, JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS);
 
   private final int number;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -33,17 +33,17 @@ final class Descriptor implements AutoCloseable {
 
   static Descriptor open(String path) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Native.state(arena);
+      MemorySegment state = Libc.state(arena);
       int opened =
           (int) OPEN.invokeExact(state, arena.allocateFrom(path), READ_WRITE | CLOSE_ON_EXEC);
       if (opened < 0) {
-        throw Native.failed(path, Native.errno(state));
+        throw Libc.failed(path, Libc.errno(state));
       }
       return new Descriptor(opened);
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -57,7 +57,7 @@ final class Descriptor implements AutoCloseable {
     try {
       return (long) READ.invokeExact(state, number, target, target.byteSize());
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -65,21 +65,21 @@ final class Descriptor implements AutoCloseable {
     try {
       return (long) WRITE.invokeExact(state, number, source, source.byteSize());
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
   /// @param argument points to the request's argument
   void control(String what, long request, MemorySegment argument) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Native.state(arena);
+      MemorySegment state = Libc.state(arena);
       if ((int) IOCTL.invokeExact(state, number, request, argument) < 0) {
-        throw Native.failed(what, Native.errno(state));
+        throw Libc.failed(what, Libc.errno(state));
       }
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -90,9 +90,9 @@ final class Descriptor implements AutoCloseable {
     }
     try (Arena arena = Arena.ofConfined()) {
       // Whatever it answers, the descriptor is gone.
-      int _ = (int) CLOSE.invokeExact(Native.state(arena), number);
+      int _ = (int) CLOSE.invokeExact(Libc.state(arena), number);
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 }

@@ -1,20 +1,20 @@
 package io.skerry.fuse.linux;
 
-import io.skerry.fuse.protocol.Wire;
+import io.skerry.fuse.protocol.FuseChannel;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /// One open /dev/fuse: a connection to the kernel for one mount.
-public final class FuseDevice implements Wire {
+public final class FuseDevice implements FuseChannel {
   static final String PATH = "/dev/fuse";
 
   /// `FUSE_DEV_IOC_CLONE`.
   private static final long CLONE = 0x8004e500L;
 
   private final Descriptor descriptor;
-  private final MemorySegment state = Native.state(Arena.ofAuto());
+  private final MemorySegment state = Libc.state(Arena.ofAuto());
 
   FuseDevice(Descriptor descriptor) {
     this.descriptor = descriptor;
@@ -27,33 +27,33 @@ public final class FuseDevice implements Wire {
       if (length >= 0) {
         return length;
       }
-      int errno = Native.errno(state);
-      if (errno == Native.ENODEV || errno == Native.ECONNABORTED) {
+      int errno = Libc.errno(state);
+      if (errno == Libc.ENODEV || errno == Libc.ECONNABORTED) {
         return -1;
       }
       // ENOENT: the request was taken back while it was read.
-      if (errno != Native.EINTR && errno != Native.EAGAIN && errno != Native.ENOENT) {
-        throw Native.failed(PATH, errno);
+      if (errno != Libc.EINTR && errno != Libc.EAGAIN && errno != Libc.ENOENT) {
+        throw Libc.failed(PATH, errno);
       }
     }
   }
 
   @Override
-  public boolean write(MemorySegment answer) throws IOException {
-    while (descriptor.write(state, answer) < 0) {
-      int errno = Native.errno(state);
-      if (errno == Native.ENOENT || errno == Native.ENODEV || errno == Native.ECONNABORTED) {
+  public boolean write(MemorySegment response) throws IOException {
+    while (descriptor.write(state, response) < 0) {
+      int errno = Libc.errno(state);
+      if (errno == Libc.ENOENT || errno == Libc.ENODEV || errno == Libc.ECONNABORTED) {
         return false;
       }
-      if (errno != Native.EINTR) {
-        throw Native.failed(PATH, errno);
+      if (errno != Libc.EINTR) {
+        throw Libc.failed(PATH, errno);
       }
     }
     return true;
   }
 
   @Override
-  public Wire another() throws IOException {
+  public FuseChannel another() throws IOException {
     Descriptor clone = Descriptor.open(PATH);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment source = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor.number());
@@ -66,7 +66,7 @@ public final class FuseDevice implements Wire {
   }
 
   @Override
-  public Wire shared() {
+  public FuseChannel shared() {
     return new FuseDevice(descriptor);
   }
 

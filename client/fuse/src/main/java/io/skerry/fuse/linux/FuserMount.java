@@ -25,18 +25,17 @@ final class FuserMount {
   private static final int CLOSE_ON_EXEC = 0x40000000;
 
   private static final MethodHandle SOCKETS =
-      Native.function("socketpair", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS);
+      Libc.function("socketpair", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS);
   private static final MethodHandle SPAWN =
-      Native.function(
-          "posix_spawn", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS);
+      Libc.function("posix_spawn", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS);
   private static final MethodHandle WAIT =
-      Native.function("waitpid", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
+      Libc.function("waitpid", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
   private static final MethodHandle RECEIVE =
-      Native.function("recvmsg", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
+      Libc.function("recvmsg", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
 
   private FuserMount() {}
 
-  static Descriptor mount(String options, Path folder) throws IOException {
+  static Descriptor mount(String options, Path dir) throws IOException {
     Path program =
         found()
             .orElseThrow(
@@ -49,7 +48,7 @@ final class FuserMount {
       int process;
       // The other end must be closed here, or nobody would notice that the program has ended.
       try (Descriptor theirs = new Descriptor(pair.getAtIndex(JAVA_INT, 1))) {
-        List<String> command = List.of(program.toString(), "-o", options, "--", folder.toString());
+        List<String> command = List.of(program.toString(), "-o", options, "--", dir.toString());
         process = spawn(arena, command, theirs.number());
       }
       try (Descriptor ours = new Descriptor(pair.getAtIndex(JAVA_INT, 0))) {
@@ -57,7 +56,7 @@ final class FuserMount {
         MemorySegment status = arena.allocate(JAVA_INT);
         call(NAME, arena, s -> (int) WAIT.invokeExact(s, process, status, 0));
         return passed.orElseThrow(
-            () -> new IOException(folder + ": " + NAME + " did not mount (see its message above)"));
+            () -> new IOException(dir + ": " + NAME + " did not mount (see its message above)"));
       }
     }
   }
@@ -74,15 +73,15 @@ final class FuserMount {
   }
 
   private static void call(String what, Arena arena, Call call) throws IOException {
-    MemorySegment state = Native.state(arena);
+    MemorySegment state = Libc.state(arena);
     int result;
     try {
       result = call.run(state);
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
     if (result < 0) {
-      throw Native.failed(what, Native.errno(state));
+      throw Libc.failed(what, Libc.errno(state));
     }
   }
 
@@ -97,12 +96,12 @@ final class FuserMount {
     try {
       MemorySegment none = MemorySegment.NULL;
       error =
-          (int) SPAWN.invokeExact(Native.state(arena), id, program, none, none, words, environment);
+          (int) SPAWN.invokeExact(Libc.state(arena), id, program, none, none, words, environment);
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
     if (error != 0) {
-      throw Native.failed(command.getFirst(), error);
+      throw Libc.failed(command.getFirst(), error);
     }
     return id.get(JAVA_INT, 0);
   }
@@ -129,16 +128,16 @@ final class FuserMount {
     message.set(JAVA_LONG, 24, 1);
     message.set(ADDRESS, 32, control);
     message.set(JAVA_LONG, 40, control.byteSize());
-    MemorySegment state = Native.state(arena);
+    MemorySegment state = Libc.state(arena);
     long length = -1;
     while (length < 0) {
       try {
         length = (long) RECEIVE.invokeExact(state, socket, message, CLOSE_ON_EXEC);
       } catch (Throwable e) {
-        throw Native.impossible(e);
+        throw Libc.impossible(e);
       }
-      if (length < 0 && Native.errno(state) != Native.EINTR) {
-        throw Native.failed(NAME, Native.errno(state));
+      if (length < 0 && Libc.errno(state) != Libc.EINTR) {
+        throw Libc.failed(NAME, Libc.errno(state));
       }
     }
     boolean passed =

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 /// A folder over which a file system is mounted: by system calls for root, by `fusermount3` for
 /// everybody else.
 ///
-/// @param folder absolute
-public record MountPoint(Path folder) {
+/// @param dir absolute
+public record MountPoint(Path dir) {
   private static final String TYPE = "fuse.skerry";
   private static final Path TABLE = Path.of("/proc/self/mountinfo");
   private static final long COMMAND_SECONDS = 20;
-  private static final long ANSWER_SECONDS = 5;
+  private static final long RESPONSE_SECONDS = 5;
 
   /// More gains nothing, and a fault in a mapped file reads as much.
   private static final int READ_AHEAD_KIB = 512;
@@ -41,11 +41,10 @@ public record MountPoint(Path folder) {
   private static final int DETACH = 2;
 
   private static final MethodHandle MOUNT =
-      Native.function("mount", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
-  private static final MethodHandle UNMOUNT =
-      Native.function("umount2", JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle ACCESS = Native.function("access", JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle UID = Native.function("geteuid", JAVA_INT);
+      Libc.function("mount", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
+  private static final MethodHandle UNMOUNT = Libc.function("umount2", JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle ACCESS = Libc.function("access", JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle UID = Libc.function("geteuid", JAVA_INT);
 
   /// Mounts and connects to the kernel.
   ///
@@ -60,9 +59,9 @@ public record MountPoint(Path folder) {
   /// The number of the user of this process.
   public static int userId() {
     try (Arena arena = Arena.ofConfined()) {
-      return (int) UID.invokeExact(Native.state(arena));
+      return (int) UID.invokeExact(Libc.state(arena));
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -85,25 +84,25 @@ public record MountPoint(Path folder) {
             | (kinds.contains(MountFlag.READ_ONLY) ? READ_ONLY : 0)
             | (kinds.contains(MountFlag.NO_EXEC) ? NO_EXEC : 0);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Native.state(arena);
+      MemorySegment state = Libc.state(arena);
       int result =
           (int)
               MOUNT.invokeExact(
                   state,
                   arena.allocateFrom(source),
-                  arena.allocateFrom(folder.toString()),
+                  arena.allocateFrom(dir.toString()),
                   arena.allocateFrom(TYPE),
                   flags,
                   arena.allocateFrom(options));
       if (result < 0) {
         device.close();
-        throw Native.failed(folder + ": cannot be mounted", Native.errno(state));
+        throw Libc.failed(dir + ": cannot be mounted", Libc.errno(state));
       }
       return device;
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -114,7 +113,7 @@ public record MountPoint(Path folder) {
             + words(flags)
             + (flags.contains(MountFlag.NO_EXEC) ? ",noexec" : "")
             + (flags.contains(MountFlag.READ_ONLY) ? ",ro" : ",rw");
-    return new FuseDevice(FuserMount.mount(options, folder));
+    return new FuseDevice(FuserMount.mount(options, dir));
   }
 
   /// Whether a file system of this kind is mounted here, alive or not.
@@ -124,7 +123,7 @@ public record MountPoint(Path folder) {
 
   /// Its number, as MAJOR:MINOR; of the latest if there are several.
   private Optional<String> device() throws IOException {
-    String wanted = escaped(folder.toString());
+    String wanted = escaped(dir.toString());
     for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1).reversed()) {
       String[] words = line.split(" ");
       // Fields up to the mount point are fixed; a dash stands before the type.
@@ -175,14 +174,14 @@ public record MountPoint(Path folder) {
   /// Cuts the mount off from its process: all who use it get errors, and what was written and not
   /// committed may be lost. It stays mounted.
   public void abort() throws IOException {
-    try (AbortSwitch connection = abortSwitch()) {
+    try (ConnectionAborter connection = abortSwitch()) {
       connection.abort();
     }
   }
 
-  AbortSwitch abortSwitch() throws IOException {
-    String device = device().orElseThrow(() -> new IOException(folder + ": is not mounted"));
-    return AbortSwitch.of(device.substring(device.indexOf(':') + 1));
+  ConnectionAborter abortSwitch() throws IOException {
+    String device = device().orElseThrow(() -> new IOException(dir + ": is not mounted"));
+    return ConnectionAborter.of(device.substring(device.indexOf(':') + 1));
   }
 
   /// Whether what is mounted here has lost its process.
@@ -194,12 +193,12 @@ public record MountPoint(Path folder) {
     }
     return CompletableFuture.supplyAsync(
             () -> Optional.of(disconnected()), task -> Thread.ofPlatform().daemon().start(task))
-        .completeOnTimeout(Optional.empty(), ANSWER_SECONDS, TimeUnit.SECONDS)
+        .completeOnTimeout(Optional.empty(), RESPONSE_SECONDS, TimeUnit.SECONDS)
         .join()
         .orElseThrow(
             () ->
                 new IOException(
-                    folder
+                    dir
                         + ": is mounted already and does not answer. It may be waiting for its"
                         + " cluster: see skerry health. `skerry unmount --force` takes it away,"
                         + " with what was written and not yet closed or synced"));
@@ -207,11 +206,11 @@ public record MountPoint(Path folder) {
 
   private boolean disconnected() {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Native.state(arena);
-      MemorySegment path = arena.allocateFrom(folder.toString());
-      return (int) ACCESS.invokeExact(state, path, 0) < 0 && Native.errno(state) == Native.ENOTCONN;
+      MemorySegment state = Libc.state(arena);
+      MemorySegment path = arena.allocateFrom(dir.toString());
+      return (int) ACCESS.invokeExact(state, path, 0) < 0 && Libc.errno(state) == Libc.ENOTCONN;
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -228,18 +227,18 @@ public record MountPoint(Path folder) {
 
   private void unmountAsRoot(boolean lazily) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Native.state(arena);
-      MemorySegment path = arena.allocateFrom(folder.toString());
+      MemorySegment state = Libc.state(arena);
+      MemorySegment path = arena.allocateFrom(dir.toString());
       if ((int) UNMOUNT.invokeExact(state, path, lazily ? DETACH : 0) < 0) {
-        int errno = Native.errno(state);
-        throw errno == Native.EINVAL
-            ? new IOException(folder + ": is not mounted")
-            : Native.failed(folder.toString(), errno);
+        int errno = Libc.errno(state);
+        throw errno == Libc.EINVAL
+            ? new IOException(dir + ": is not mounted")
+            : Libc.failed(dir.toString(), errno);
       }
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Native.impossible(e);
+      throw Libc.impossible(e);
     }
   }
 
@@ -249,18 +248,18 @@ public record MountPoint(Path folder) {
       command.add("-z");
     }
     command.add("--");
-    command.add(folder.toString());
+    command.add(dir.toString());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
         process.destroyForcibly();
-        throw new IOException(folder + ": " + said.strip());
+        throw new IOException(dir + ": " + said.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException(folder + ": interrupted while it was unmounted", e);
+      throw new IOException(dir + ": interrupted while it was unmounted", e);
     }
   }
 }

@@ -55,7 +55,7 @@ final class Watchdog {
   private static String watch(MountPoint point, CompletableFuture<Boolean> watching) {
     try {
       Process shell;
-      try (AbortSwitch abort = point.abortSwitch()) {
+      try (ConnectionAborter abort = point.abortSwitch()) {
         shell = new ProcessBuilder(COMMAND).redirectOutput(abort.file().toFile()).start();
       }
       String said = new String(shell.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);

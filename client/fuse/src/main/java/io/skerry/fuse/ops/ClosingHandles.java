@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 /// the locks end with a release that `close` has not waited for: whoever comes next must not be
 /// refused for them. The kernel does not say whether it was the last, so he waits a moment.
 final class ClosingHandles {
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final Map<Long, Closing> byHandle = new ConcurrentHashMap<>();
 
   private record Closing(long node, long untilNanos, CountDownLatch released) {}
 
-  /// @param patience for how long after a `close` its release is waited for
-  ClosingHandles(Duration patience) {
-    this.patienceNanos = patience.toNanos();
+  /// @param timeout for how long after a `close` its release is waited for
+  ClosingHandles(Duration timeout) {
+    this.timeoutNanos = timeout.toNanos();
   }
 
   void closed(long handle, long node) {
-    long until = System.nanoTime() + patienceNanos;
+    long until = System.nanoTime() + timeoutNanos;
     byHandle.compute(
         handle,
         (_, old) -> new Closing(node, until, old == null ? new CountDownLatch(1) : old.released()));

@@ -8,16 +8,16 @@ import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
-import io.skerry.fuse.content.ReadRight;
-import io.skerry.fuse.prefetch.Lookahead;
+import io.skerry.fuse.content.ReadPermission;
+import io.skerry.fuse.prefetch.Prefetcher;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
-import io.skerry.fuse.protocol.OldPages.Range;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.OpenFlags;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
-import io.skerry.fuse.tree.KernelPages;
+import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
+import io.skerry.fuse.tree.PageCacheState;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.MemorySegment;
@@ -32,18 +32,18 @@ import java.util.function.LongConsumer;
 
 /// Open files. Closing commits and tells how that went; so does fsync.
 final class ContentOperations {
-  private static final int READ_BYTES_MAX = 1 << 20;
+  private static final int MAX_READ_BYTES = 1 << 20;
   private static final int READ = 4;
   private static final int EXECUTE = 1;
 
   /// For a thread to take up a release; one that is under way is waited for by the file's monitor.
-  private static final Duration RELEASE_PATIENCE = Duration.ofMillis(100);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofMillis(100);
 
   private final OpenedFiles opened;
-  private final Lookahead ahead;
-  private final SecondTries tries;
+  private final Prefetcher ahead;
+  private final EstaleRetryPins tries;
   private final LockOperations locks = new LockOperations();
-  private final ClosingHandles closing = new ClosingHandles(RELEASE_PATIENCE);
+  private final ClosingHandles closing = new ClosingHandles(RELEASE_TIMEOUT);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
 
   /// By handle, what is to be run when the kernel has dropped the pages of its file. It does so
@@ -53,7 +53,7 @@ final class ContentOperations {
   private final AtomicLong lastHandle = new AtomicLong();
   private volatile boolean mapsDirectHandles;
 
-  ContentOperations(OpenedFiles opened, Lookahead ahead, SecondTries tries) {
+  ContentOperations(OpenedFiles opened, Prefetcher ahead, EstaleRetryPins tries) {
     this.opened = opened;
     this.ahead = ahead;
     this.tries = tries;
@@ -72,7 +72,7 @@ final class ContentOperations {
   private record Handle(
       OpenedFile file,
       FileSystem opener,
-      Optional<ReadRight> reads,
+      Optional<ReadPermission> reads,
       boolean writes,
       boolean direct,
       int failures,
@@ -80,7 +80,8 @@ final class ContentOperations {
     static Handle of(OpenedFile file, FileSystem as, boolean reads, boolean writes, int flags) {
       // What is appended may end up behind what others append: the kernel cannot know where.
       boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
-      Optional<ReadRight> right = reads ? Optional.of(new ReadRight(file, as)) : Optional.empty();
+      Optional<ReadPermission> right =
+          reads ? Optional.of(new ReadPermission(file, as)) : Optional.empty();
       return new Handle(
           file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
     }
@@ -90,8 +91,8 @@ final class ContentOperations {
       return reads.isPresent() && writes ? 1 : 0;
     }
 
-    void requireReads() throws SkerryException, FuseFailure {
-      reads.orElseThrow(() -> new FuseFailure(Errno.EBADF)).require();
+    void requireReads() throws SkerryException, FuseException {
+      reads.orElseThrow(() -> new FuseException(Errno.EBADF)).require();
     }
 
     /// Commits, or tells what has been lost of what was written by this descriptor's time.
@@ -102,10 +103,10 @@ final class ContentOperations {
 
   private record Locker(LockSpec.Kind kind, long owner) {}
 
-  private Handle handle(long number) throws FuseFailure {
+  private Handle handle(long number) throws FuseException {
     Handle handle = handles.get(number);
     if (handle == null) {
-      throw new FuseFailure(Errno.EBADF);
+      throw new FuseException(Errno.EBADF);
     }
     Optional.ofNullable(dropping.remove(number)).ifPresent(Runnable::run);
     return handle;
@@ -117,10 +118,10 @@ final class ContentOperations {
     return handle != null && handle.writes();
   }
 
-  void open(Surface surface, Node node, Operation.Open open, int thread, Reply reply)
-      throws SkerryException, FuseFailure {
+  void open(RequestContext surface, Node node, Operation.Open open, int thread, Reply reply)
+      throws SkerryException, FuseException {
     if (node.type() != FileType.REGULAR) {
-      throw new FuseFailure(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
+      throw new FuseException(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
     }
     boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
     boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
@@ -155,8 +156,8 @@ final class ContentOperations {
     reply.opened(number, direct ? kept | OpenFlags.DIRECT : kept);
   }
 
-  void create(Surface surface, Node parent, Operation.Create create, int thread, Reply reply)
-      throws SkerryException, FuseFailure {
+  void create(RequestContext surface, Node parent, Operation.Create create, int thread, Reply reply)
+      throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, create.name());
     CreateOptions options =
         CreateOptions.defaults()
@@ -188,13 +189,13 @@ final class ContentOperations {
   /// the kernel to say, which looks again after ESTALE.
   private static FileEditor appeared(
       FileSystem files, String path, CreateOptions options, boolean reads)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     FileEditor editor;
     try {
       editor = files.edit(path, options.updating().withoutFollowing());
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.SYMBOLIC_LINK_LOOP) {
-        throw new FuseFailure(Errno.ESTALE);
+        throw new FuseException(Errno.ESTALE);
       }
       throw e;
     }
@@ -209,30 +210,30 @@ final class ContentOperations {
     }
   }
 
-  void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseFailure {
+  void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(read.handle());
-    MemorySegment target = reply.unfilled(Math.min(read.size(), READ_BYTES_MAX));
+    MemorySegment target = reply.unfilled(Math.min(read.size(), MAX_READ_BYTES));
     if (read.direct()) {
       reply.filled(read(handle, read.offset(), target, _ -> {}));
       return;
     }
     Range range = new Range(read.offset(), read.offset() + target.byteSize());
-    try (KernelPages.Fill fill = handle.file().node().pages().fill(range, thread)) {
+    try (PageCacheState.Fill fill = handle.file().node().pages().fill(range, thread)) {
       reply.filled(read(handle, read.offset(), target, fill::answered));
     }
   }
 
   private int read(Handle handle, long position, MemorySegment target, LongConsumer sized)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     handle.requireReads();
     locks.require(handle.file());
     return handle.file().read(position, target, sized);
   }
 
-  void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseFailure {
+  void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(write.handle());
     if (!handle.writes()) {
-      throw new FuseFailure(Errno.EBADF);
+      throw new FuseException(Errno.EBADF);
     }
     locks.require(handle.file());
     handle.file().write(handle.opener(), write, thread);
@@ -247,13 +248,13 @@ final class ContentOperations {
     reply.int32((int) write.data().byteSize()).int32(0);
   }
 
-  FileStatus truncate(long number, long size) throws SkerryException, FuseFailure {
+  FileStatus truncate(long number, long size) throws SkerryException, FuseException {
     Handle handle = handle(number);
     return handle.file().truncate(handle.opener(), size);
   }
 
   /// Where another program may have filled holes through a mapping, all is data (ADR 0136).
-  void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseFailure {
+  void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(seek.handle());
     OpenedFile file = handle.file();
     if (file.node().mappers() == handle.mappers()) {
@@ -262,24 +263,24 @@ final class ContentOperations {
     }
     long size = file.size(0);
     if (seek.offset() < 0 || seek.offset() >= size) {
-      throw new FuseFailure(Errno.ENXIO);
+      throw new FuseException(Errno.ENXIO);
     }
     reply.int64(seek.hole() ? size : seek.offset());
   }
 
-  void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseFailure {
+  void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseException {
     Handle source = handle(copy.handle());
     Handle target = handle(copy.targetHandle());
     source.requireReads();
     if (!target.writes()) {
-      throw new FuseFailure(Errno.EBADF);
+      throw new FuseException(Errno.EBADF);
     }
     locks.require(source.file());
     locks.require(target.file());
     reply.copied(RangeCopy.share(source.file(), target.file(), target.opener(), copy));
   }
 
-  void flush(Operation.Flush flush) throws SkerryException, FuseFailure {
+  void flush(Operation.Flush flush) throws SkerryException, FuseException {
     Handle handle = handle(flush.handle());
     try {
       if (handle.writes()) {
@@ -294,7 +295,7 @@ final class ContentOperations {
     }
   }
 
-  void getLock(Operation.GetLock get, Reply reply) throws SkerryException, FuseFailure {
+  void getLock(Operation.GetLock get, Reply reply) throws SkerryException, FuseException {
     OpenedFile file = handle(get.handle()).file();
     closing.await(file.node().id(), get.handle());
     synchronized (file) {
@@ -302,13 +303,13 @@ final class ContentOperations {
     }
   }
 
-  void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseFailure {
+  void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(set.handle());
     long node = handle.file().node().id();
     boolean doubtful = closing.any(node, set.handle());
     try {
       setLock(handle, set, reply);
-    } catch (FuseFailure e) {
+    } catch (FuseException e) {
       if (!doubtful || e.errno() != Errno.EAGAIN) {
         throw e;
       }
@@ -318,7 +319,7 @@ final class ContentOperations {
   }
 
   private void setLock(Handle handle, Operation.SetLock set, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     if (set.lock().type() != Operation.LockType.NONE) {
       synchronized (handle.file()) {
         LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
@@ -328,11 +329,11 @@ final class ContentOperations {
     locks.set(handle.file(), set, reply);
   }
 
-  void sync(Operation.Sync sync) throws SkerryException, FuseFailure {
+  void sync(Operation.Sync sync) throws SkerryException, FuseException {
     handle(sync.handle()).commit();
   }
 
-  void release(Operation.Release release) throws SkerryException, FuseFailure {
+  void release(Operation.Release release) throws SkerryException, FuseException {
     Handle handle = handle(release.handle());
     handles.remove(release.handle());
     OpenedFile file = handle.file();
@@ -373,9 +374,9 @@ final class ContentOperations {
     }
   }
 
-  void allocate(Operation.Allocate allocate) throws SkerryException, FuseFailure {
+  void allocate(Operation.Allocate allocate) throws SkerryException, FuseException {
     Handle handle = handle(allocate.handle());
     locks.require(handle.file());
-    Allocation.make(handle.file(), handle.opener(), allocate);
+    Fallocate.make(handle.file(), handle.opener(), allocate);
   }
 }

@@ -2,9 +2,9 @@ package io.skerry.fuse.ops;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.prefetch.Lookahead;
+import io.skerry.fuse.prefetch.Prefetcher;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.protocol.Reply.DirectoryEntry;
@@ -20,34 +20,36 @@ final class DirectoryOperations {
   /// are lent: it gets through so many before their time is over.
   private static final int FEW = 128;
 
-  private final Map<Long, Listing> listings = new ConcurrentHashMap<>();
+  private final Map<Long, DirectoryHandle> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
-  private final OwnChanges changes;
-  private final Lookahead ahead;
-  private final LentNames lent;
+  private final LocalChangeCounter changes;
+  private final Prefetcher ahead;
+  private final KernelDentryLeases lent;
   private final FailureLog failures;
 
-  DirectoryOperations(OwnChanges changes, Lookahead ahead, LentNames lent, FailureLog failures) {
+  DirectoryOperations(
+      LocalChangeCounter changes, Prefetcher ahead, KernelDentryLeases lent, FailureLog failures) {
     this.failures = failures;
     this.lent = lent;
     this.changes = changes;
     this.ahead = ahead;
   }
 
-  void open(Surface surface, Node node, Reply reply) throws SkerryException, FuseFailure {
+  void open(RequestContext surface, Node node, Reply reply) throws SkerryException, FuseException {
     ahead.opens(surface.files(), node);
-    Listing listing = new Listing(surface, node, changes);
+    DirectoryHandle listing = new DirectoryHandle(surface, node, changes);
     listing.begin();
     long number = lastHandle.incrementAndGet();
     listings.put(number, listing);
     reply.opened(number, 0);
   }
 
-  void read(Surface surface, Node node, Operation.ReadDirectory read, int thread, Reply reply)
-      throws SkerryException, FuseFailure {
-    Listing listing = listings.get(read.handle());
+  void read(
+      RequestContext surface, Node node, Operation.ReadDirectory read, int thread, Reply reply)
+      throws SkerryException, FuseException {
+    DirectoryHandle listing = listings.get(read.handle());
     if (listing == null) {
-      throw new FuseFailure(Errno.EBADF);
+      throw new FuseException(Errno.EBADF);
     }
     synchronized (listing) {
       listing.goTo(read.offset());
@@ -60,8 +62,8 @@ final class DirectoryOperations {
       }
       // Where rights differ the kernel was not told to ask for nodes.
       boolean lends = lookedAt && read.plus();
-      LentEntries entries = new LentEntries(surface, node, read.size());
-      int most = lends || read.offset() == 0 ? FEW : Listing.GIVEN_MAX;
+      ReaddirPlusReply entries = new ReaddirPlusReply(surface, node, read.size());
+      int most = lends || read.offset() == 0 ? FEW : DirectoryHandle.MAX_GIVEN;
       for (int given = 0; given < most && listing.hasNext(); given++) {
         if (!(lends ? entries.add(listing) : write(surface, node, listing, read, reply))) {
           break;
@@ -73,7 +75,7 @@ final class DirectoryOperations {
     }
   }
 
-  private void refill(Listing listing) throws FuseFailure {
+  private void refill(DirectoryHandle listing) throws FuseException {
     try {
       listing.refill();
     } catch (SkerryException e) {
@@ -83,7 +85,11 @@ final class DirectoryOperations {
 
   /// @return false if there is no room
   private boolean write(
-      Surface surface, Node node, Listing listing, Operation.ReadDirectory read, Reply reply) {
+      RequestContext surface,
+      Node node,
+      DirectoryHandle listing,
+      Operation.ReadDirectory read,
+      Reply reply) {
     if (read.plus() && !reply.hasRoomForNode(read.size())) {
       return false;
     }
@@ -99,9 +105,9 @@ final class DirectoryOperations {
     return reply.directoryEntry(entry, listing.position() + 1, read.size());
   }
 
-  void release(Operation.ReleaseDirectory release) throws FuseFailure {
+  void release(Operation.ReleaseDirectory release) throws FuseException {
     if (listings.remove(release.handle()) == null) {
-      throw new FuseFailure(Errno.EBADF);
+      throw new FuseException(Errno.EBADF);
     }
   }
 }

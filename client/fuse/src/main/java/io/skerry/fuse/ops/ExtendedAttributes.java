@@ -1,12 +1,12 @@
 package io.skerry.fuse.ops;
 
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
+import io.skerry.client.spi.CachedFiles;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
@@ -25,10 +25,10 @@ final class ExtendedAttributes {
   private static final int CREATE = 1;
   private static final int REPLACE = 2;
 
-  private final Surface surface;
+  private final RequestContext surface;
   private final Accounts accounts;
 
-  ExtendedAttributes(Surface surface, Accounts accounts) {
+  ExtendedAttributes(RequestContext surface, Accounts accounts) {
     this.surface = surface;
     this.accounts = accounts;
   }
@@ -42,49 +42,49 @@ final class ExtendedAttributes {
     return node.type() == FileType.REGULAR || node.type() == FileType.DIRECTORY;
   }
 
-  private static void requireUser(String name) throws FuseFailure {
+  private static void requireUser(String name) throws FuseException {
     if (!name.startsWith(USER)) {
-      throw new FuseFailure(Errno.EOPNOTSUPP, "only user.* and access control lists are kept");
+      throw new FuseException(Errno.EOPNOTSUPP, "only user.* and access control lists are kept");
     }
   }
 
-  private static void requireLists(Node node) throws FuseFailure {
+  private static void requireLists(Node node) throws FuseException {
     if (!has(node)) {
-      throw new FuseFailure(
+      throw new FuseException(
           Errno.EOPNOTSUPP, "only files and directories have access control lists");
     }
   }
 
   void get(Node node, Operation.GetExtendedAttribute get, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     if (PosixAcl.is(get.name())) {
       reply.value(acl(node, get.name()), get.size());
       return;
     }
     requireUser(get.name());
     if (!has(node)) {
-      throw new FuseFailure(Errno.ENODATA);
+      throw new FuseException(Errno.ENODATA);
     }
     reply.value(attributes().get(surface.path(node), get.name()), get.size());
   }
 
   /// Only what the permission bits do not say.
-  private byte[] acl(Node node, String name) throws SkerryException, FuseFailure {
+  private byte[] acl(Node node, String name) throws SkerryException, FuseException {
     requireLists(node);
     boolean defaults = name.equals(PosixAcl.DEFAULT);
     if (!surface.status(node).hasAcl()) {
-      throw new FuseFailure(Errno.ENODATA); // `ls -l` asks for every file, and few have one
+      throw new FuseException(Errno.ENODATA); // `ls -l` asks for every file, and few have one
     }
-    AccessLists lists = attributes().acl(surface.path(node));
+    FileAcls lists = attributes().acl(surface.path(node));
     List<AclEntry> entries = defaults ? lists.defaults() : lists.access();
     if (entries.isEmpty()) {
-      throw new FuseFailure(Errno.ENODATA);
+      throw new FuseException(Errno.ENODATA);
     }
     return PosixAcl.encoded(entries, accounts);
   }
 
   private void setAcl(Node node, String name, List<AclEntry> entries)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     requireLists(node);
     String path = surface.pathToChange(node);
     if (name.equals(PosixAcl.DEFAULT)) {
@@ -95,11 +95,11 @@ final class ExtendedAttributes {
   }
 
   void list(Node node, Operation.ListExtendedAttributes list, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     ByteArrayOutputStream names = new ByteArrayOutputStream();
     if (has(node)) {
       List<String> all = new ArrayList<>();
-      if (surface.remembered(node).filter(KeptFiles.Remembered::bare).isEmpty()) {
+      if (surface.remembered(node).filter(CachedFiles.Remembered::bare).isEmpty()) {
         all.addAll(attributes().list(surface.path(node)));
       }
       all.addAll(aclNames(node));
@@ -112,10 +112,10 @@ final class ExtendedAttributes {
   }
 
   /// Newer tools look for lists here, and copy none that is not named.
-  private List<String> aclNames(Node node) throws SkerryException, FuseFailure {
+  private List<String> aclNames(Node node) throws SkerryException, FuseException {
     List<String> names = new ArrayList<>();
     if (surface.status(node).hasAcl()) {
-      AccessLists lists = attributes().acl(surface.path(node));
+      FileAcls lists = attributes().acl(surface.path(node));
       if (lists.access().stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK)) {
         names.add(PosixAcl.ACCESS);
       }
@@ -126,7 +126,7 @@ final class ExtendedAttributes {
     return names;
   }
 
-  void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseFailure {
+  void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
     if (PosixAcl.is(set.name())) {
       setAcl(node, set.name(), PosixAcl.decoded(value));
@@ -134,27 +134,27 @@ final class ExtendedAttributes {
     }
     requireUser(set.name());
     if (!has(node)) {
-      throw new FuseFailure(Errno.EPERM);
+      throw new FuseException(Errno.EPERM);
     }
     FileAttributes.Existing existing =
         switch (set.flags()) {
           case 0 -> FileAttributes.Existing.ANY;
           case CREATE -> FileAttributes.Existing.MUST_NOT_EXIST;
           case REPLACE -> FileAttributes.Existing.MUST_EXIST;
-          default -> throw new FuseFailure(Errno.EINVAL);
+          default -> throw new FuseException(Errno.EINVAL);
         };
     attributes().set(surface.pathToChange(node), set.name(), value, existing);
   }
 
   void remove(Node node, Operation.RemoveExtendedAttribute remove)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     if (PosixAcl.is(remove.name())) {
       setAcl(node, remove.name(), List.of());
       return;
     }
     requireUser(remove.name());
     if (!has(node)) {
-      throw new FuseFailure(Errno.EPERM);
+      throw new FuseException(Errno.EPERM);
     }
     attributes().remove(surface.pathToChange(node), remove.name());
   }

@@ -2,7 +2,7 @@ package io.skerry.fuse.ops;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /// program can fill the log.
 final class FailureLog {
   /// Far more than there are, unless a kernel hands on any flags.
-  static final int REASONS_MAX = 200;
+  static final int MAX_REASONS = 200;
 
   /// Between two lines about one error of the library.
   static final Duration PAUSE = Duration.ofSeconds(10);
@@ -41,8 +41,8 @@ final class FailureLog {
   private record Line(long nanos, long leftOut) {}
 
   /// What is not supported, once for each operation and reason.
-  void refused(Operation operation, FuseFailure failure) {
-    if (failure.reason().isEmpty() || said.size() >= REASONS_MAX) {
+  void refused(Operation operation, FuseException failure) {
+    if (failure.reason().isEmpty() || said.size() >= MAX_REASONS) {
       return;
     }
     String line = line(operation, failure.errno(), failure.reason().get());
@@ -53,7 +53,7 @@ final class FailureLog {
 
   /// What the library says, unless it is an ordinary answer.
   void failed(Operation operation, SkerryException failure) {
-    Errno errno = Errors.errno(failure.errorCode());
+    Errno errno = ErrnoMapper.errno(failure.errorCode());
     if (UNEXPLAINED.contains(errno)) {
       sparingly(
           lastFailed, failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));

@@ -7,11 +7,11 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Operation.LockType;
 import io.skerry.fuse.protocol.Reply;
-import io.skerry.fuse.protocol.Signals;
+import io.skerry.fuse.protocol.RequestInterrupts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -74,7 +74,7 @@ final class LockOperations {
   }
 
   void set(OpenedFile file, Operation.SetLock set, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
     LockSpec spec = spec(set.lock(), kind, set.owner());
     if (set.lock().type() == LockType.NONE) {
@@ -82,17 +82,19 @@ final class LockOperations {
       return;
     }
     locked.add(file.node().id());
-    Optional<Signals> waiting = set.waits() ? Optional.of(reply.signals()) : Optional.empty();
+    Optional<RequestInterrupts> waiting =
+        set.waits() ? Optional.of(reply.signals()) : Optional.empty();
     if (taken(access(file, !set.wholeFile() && spec.exclusive()), spec, waiting).isEmpty()) {
-      throw new FuseFailure(Errno.EAGAIN);
+      throw new FuseException(Errno.EAGAIN);
     }
     file.look();
     reply.dropFirst(file.node().id(), file.node().pages()::dropAll);
   }
 
   /// @param waiting whoever waits hears signals; empty for one who does not
-  private static OptionalLong taken(FileAccess access, LockSpec spec, Optional<Signals> waiting)
-      throws SkerryException, FuseFailure {
+  private static OptionalLong taken(
+      FileAccess access, LockSpec spec, Optional<RequestInterrupts> waiting)
+      throws SkerryException, FuseException {
     FileLocks locks = access.files().locks();
     if (waiting.isEmpty()) {
       return locks.tryTake(access.path(), spec);
@@ -100,7 +102,7 @@ final class LockOperations {
     try {
       return waiting.get().heardBy(() -> locks.take(access.path(), spec, FOR_EVER));
     } catch (InterruptedException e) {
-      throw new FuseFailure(Errno.EINTR);
+      throw new FuseException(Errno.EINTR);
     }
   }
 

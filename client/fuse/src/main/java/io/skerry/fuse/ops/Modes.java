@@ -1,7 +1,7 @@
 package io.skerry.fuse.ops;
 
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.FileType;
 
 /// Kinds of files and numbers of devices as Linux writes them.
@@ -29,13 +29,13 @@ final class Modes {
     return bits(type) >> 12;
   }
 
-  static FileType type(int mode) throws FuseFailure {
+  static FileType type(int mode) throws FuseException {
     for (FileType type : FileType.values()) {
       if (bits(type) == (mode & TYPE)) {
         return type;
       }
     }
-    throw new FuseFailure(Errno.EINVAL);
+    throw new FuseException(Errno.EINVAL);
   }
 
   /// @param device major << 32 | minor

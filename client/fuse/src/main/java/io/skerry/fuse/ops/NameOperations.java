@@ -4,10 +4,10 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.KeptFiles;
-import io.skerry.client.spi.KeptStatus;
+import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.LeasedStatus;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.tree.Node;
@@ -23,24 +23,25 @@ final class NameOperations {
   private static final int UMASK = 0777;
 
   /// What the kernel takes. The service once took a byte more.
-  private static final int LINK_TARGET_BYTES_MAX = 4_095;
+  private static final int MAX_LINK_TARGET_BYTES = 4_095;
 
-  private final Surface surface;
+  private final RequestContext surface;
 
-  NameOperations(Surface surface) {
+  NameOperations(RequestContext surface) {
     this.surface = surface;
   }
 
   Node lookUp(Node parent, Operation.Lookup lookup, Reply reply)
-      throws SkerryException, FuseFailure {
-    Optional<KeptStatus> known =
+      throws SkerryException, FuseException {
+    Optional<LeasedStatus> known =
         surface.nodes().known(parent, lookup.name(), surface.files(), surface.moment());
     if (known.isPresent()) {
       return surface.entry(parent, lookup.name(), known.get(), reply);
     }
     String path = surface.nodes().path(parent, lookup.name());
     try {
-      return surface.entry(parent, lookup.name(), KeptFiles.of(surface.files()).find(path), reply);
+      return surface.entry(
+          parent, lookup.name(), CachedFiles.of(surface.files()).find(path), reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         surface.nodes().removed(parent, lookup.name());
@@ -49,18 +50,18 @@ final class NameOperations {
     }
   }
 
-  void readLink(Node node, Reply reply) throws SkerryException, FuseFailure {
+  void readLink(Node node, Reply reply) throws SkerryException, FuseException {
     String target =
-        surface.status(node).linkTarget().orElseThrow(() -> new FuseFailure(Errno.EINVAL));
+        surface.status(node).linkTarget().orElseThrow(() -> new FuseException(Errno.EINVAL));
     byte[] bytes = target.getBytes(StandardCharsets.UTF_8);
-    if (bytes.length > LINK_TARGET_BYTES_MAX) {
-      throw new FuseFailure(Errno.ENAMETOOLONG);
+    if (bytes.length > MAX_LINK_TARGET_BYTES) {
+      throw new FuseException(Errno.ENAMETOOLONG);
     }
     reply.bytes(bytes);
   }
 
   void makeDirectory(Node parent, Operation.MakeDirectory make, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, make.name());
     FileStatus made =
         surface.files().makeDirectory(path, make.mode() & Modes.PERMISSIONS, umask(make.umask()));
@@ -68,14 +69,14 @@ final class NameOperations {
   }
 
   void makeSymbolicLink(Node parent, Operation.MakeSymbolicLink make, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, make.name());
     FileStatus made = surface.files().createSymbolicLink(path, make.target());
     surface.entry(parent, make.name(), made, reply);
   }
 
   void makeNode(Node parent, Operation.MakeNode make, Reply reply)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, make.name());
     int mode = make.mode() & Modes.PERMISSIONS;
     int umask = umask(make.umask());
@@ -83,7 +84,7 @@ final class NameOperations {
     FileStatus made =
         switch (type) {
           case REGULAR -> makeFile(path, mode, umask);
-          case DIRECTORY, SYMBOLIC_LINK -> throw new FuseFailure(Errno.EINVAL);
+          case DIRECTORY, SYMBOLIC_LINK -> throw new FuseException(Errno.EINVAL);
           case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
               surface
                   .files()
@@ -103,27 +104,27 @@ final class NameOperations {
     }
   }
 
-  void link(Node parent, Operation.Link link, Reply reply) throws SkerryException, FuseFailure {
+  void link(Node parent, Operation.Link link, Reply reply) throws SkerryException, FuseException {
     Node existing = surface.nodes().node(link.existing());
     String path = surface.nodes().path(parent, link.name());
     FileStatus made = surface.files().createLink(path, surface.pathToChange(existing));
     surface.entry(parent, link.name(), made, reply);
   }
 
-  void unlink(Node parent, Operation.Unlink unlink) throws SkerryException, FuseFailure {
+  void unlink(Node parent, Operation.Unlink unlink) throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, unlink.name());
     surface.files().delete(path);
     surface.nodes().removed(parent, unlink.name());
   }
 
   void removeDirectory(Node parent, Operation.RemoveDirectory remove)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     String path = surface.nodes().path(parent, remove.name());
     surface.files().removeDirectory(path);
     surface.nodes().removed(parent, remove.name());
   }
 
-  void rename(Node parent, Operation.Rename rename) throws SkerryException, FuseFailure {
+  void rename(Node parent, Operation.Rename rename) throws SkerryException, FuseException {
     Node newParent = surface.nodes().node(rename.newParent());
     String source = surface.nodes().path(parent, rename.name());
     String target = surface.nodes().path(newParent, rename.newName());
@@ -136,7 +137,7 @@ final class NameOperations {
         surface.files().exchange(source, target);
         surface.nodes().exchanged(parent, rename.name(), newParent, rename.newName());
       }
-      default -> throw new FuseFailure(Errno.EINVAL, "flags " + rename.flags() + " of renameat2");
+      default -> throw new FuseException(Errno.EINVAL, "flags " + rename.flags() + " of renameat2");
     }
   }
 }

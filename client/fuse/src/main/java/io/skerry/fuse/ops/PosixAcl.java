@@ -4,7 +4,7 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -44,13 +44,13 @@ final class PosixAcl {
     return out.array();
   }
 
-  /// @throws FuseFailure EINVAL for bytes that are no list
-  static List<AclEntry> decoded(byte[] value) throws FuseFailure {
+  /// @throws FuseException EINVAL for bytes that are no list
+  static List<AclEntry> decoded(byte[] value) throws FuseException {
     ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     if (value.length < HEADER_BYTES
         || (value.length - HEADER_BYTES) % ENTRY_BYTES != 0
         || in.getInt() != VERSION) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     List<AclEntry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
@@ -58,7 +58,7 @@ final class PosixAcl {
       int rights = in.getShort();
       String id = Integer.toUnsignedString(in.getInt());
       if (rights < 0 || rights > 7) {
-        throw new FuseFailure(Errno.EINVAL);
+        throw new FuseException(Errno.EINVAL);
       }
       entries.add(new AclEntry(tag, tag.named() ? id : "", rights));
     }
@@ -76,12 +76,12 @@ final class PosixAcl {
     };
   }
 
-  private static Tag tag(int number) throws FuseFailure {
+  private static Tag tag(int number) throws FuseException {
     for (Tag tag : Tag.values()) {
       if (number(tag) == number) {
         return tag;
       }
     }
-    throw new FuseFailure(Errno.EINVAL);
+    throw new FuseException(Errno.EINVAL);
   }
 }

@@ -5,7 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.proto.types.ErrorCode;
 import java.util.EnumSet;
@@ -15,11 +15,11 @@ import java.util.Set;
 /// that cannot be or is not worth it the kernel is told so; it then reads and writes.
 final class RangeCopy {
   /// Less is copied, unless it is a whole file: a file of many small pieces is slow to read.
-  private static final long SHARED_BYTES_MIN = 1L << 20;
+  private static final long MIN_SHARED_BYTES = 1L << 20;
 
   /// The most that the older form of the answer can tell, in whole pages. The program goes on with
   /// the rest.
-  private static final long SHARED_BYTES_MAX = 0xffff_f000L;
+  private static final long MAX_SHARED_BYTES = 0xffff_f000L;
 
   private static final int READ_BY_ALL = 0444;
 
@@ -37,19 +37,19 @@ final class RangeCopy {
 
   /// @param as has opened the target
   /// @return how many bytes the target has got; 0 at the end of the source
-  /// @throws FuseFailure EOPNOTSUPP if the kernel shall copy
+  /// @throws FuseException EOPNOTSUPP if the kernel shall copy
   static long share(OpenedFile source, OpenedFile target, FileSystem as, Operation.CopyRange copy)
-      throws SkerryException, FuseFailure {
+      throws SkerryException, FuseException {
     FileStatus seen = source.commit().orElseThrow();
     long rest = seen.size() - copy.offset();
-    long length = Math.min(SHARED_BYTES_MAX, Math.min(copy.length(), rest));
+    long length = Math.min(MAX_SHARED_BYTES, Math.min(copy.length(), rest));
     if (length <= 0) {
       return 0;
     }
     boolean whole = length == seen.size() && copy.targetOffset() == 0;
     if (!whole
-        && (length < SHARED_BYTES_MIN || !sameReaders(seen, target.commit().orElseThrow()))) {
-      throw new FuseFailure(Errno.EOPNOTSUPP);
+        && (length < MIN_SHARED_BYTES || !sameReaders(seen, target.commit().orElseThrow()))) {
+      throw new FuseException(Errno.EOPNOTSUPP);
     }
     try {
       target.change(
@@ -69,7 +69,7 @@ final class RangeCopy {
           });
     } catch (SkerryException e) {
       if (COPIED.contains(e.errorCode())) {
-        throw new FuseFailure(Errno.EOPNOTSUPP);
+        throw new FuseException(Errno.EOPNOTSUPP);
       }
       throw e;
     }

@@ -18,32 +18,33 @@ import java.util.function.Consumer;
 /// queues here; what nobody takes waits in the kernel.
 public final class FuseServer {
   /// A page for headers, names and the fields before data.
-  private static final int BUFFER_BYTES = Negotiation.DATA_BYTES_MAX + 8192;
+  private static final int BUFFER_BYTES = Negotiation.MAX_DATA_BYTES + 8192;
 
   private static final int PAGE_BYTES = 4096;
 
-  private final Wire wire;
+  private final FuseChannel wire;
   private final Duration staleness;
   private final RequestHandler handler;
   private final Consumer<String> log;
   private final Statistics statistics = new Statistics();
-  private final KernelMemory memory;
-  private final LaterAnswers later = new LaterAnswers();
-  private final List<Wire> wires = new ArrayList<>();
+  private final KernelCache memory;
+  private final DeferredReplies later = new DeferredReplies();
+  private final List<FuseChannel> wires = new ArrayList<>();
   private Optional<CountDownLatch> running = Optional.empty();
 
   /// @param staleness how long the kernel may answer from what it was told
   /// @param log takes lines about what is unusual
-  public FuseServer(Wire wire, Duration staleness, RequestHandler handler, Consumer<String> log) {
+  public FuseServer(
+      FuseChannel wire, Duration staleness, RequestHandler handler, Consumer<String> log) {
     this.wire = wire;
     this.staleness = staleness;
     this.handler = handler;
     this.log = log;
-    this.memory = new KernelMemory(wire, System::nanoTime);
+    this.memory = new KernelCache(wire, System::nanoTime);
   }
 
   /// What the kernel may keep under delegations.
-  public KernelMemory memory() {
+  public KernelCache memory() {
     return memory;
   }
 
@@ -57,7 +58,7 @@ public final class FuseServer {
     CountDownLatch latch = new CountDownLatch(threads);
     running = Optional.of(latch);
     for (int i = 0; i < threads; i++) {
-      Wire own = i == 0 ? wire : wire.another();
+      FuseChannel own = i == 0 ? wire : wire.another();
       wires.add(own);
       Thread.ofPlatform()
           .name("fuse-" + i)
@@ -113,19 +114,19 @@ public final class FuseServer {
                 + '.'
                 + offer.get().minor()
                 + "; 7."
-                + Negotiation.MINOR_MIN
+                + Negotiation.MIN_MINOR
                 + " is needed (Linux 5.4)");
       }
       handler.begin(offer.get().mapsDirectHandles());
       offer.get().answer(reply, !staleness.isZero(), handler.lendsListings());
       wire.write(reply.finished(header.unique(), 0));
       return true;
-    } catch (FuseFailure e) {
+    } catch (FuseException e) {
       throw new IOException("the kernel's first request cannot be read", e);
     }
   }
 
-  private void serve(Wire own) {
+  private void serve(FuseChannel own) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = arena.allocate(BUFFER_BYTES, PAGE_BYTES);
       Reply reply = new Reply(arena.allocate(BUFFER_BYTES, PAGE_BYTES), staleness);
@@ -142,7 +143,7 @@ public final class FuseServer {
 
   /// One answer that the kernel does not take is no reason to leave all others without: that
   /// program is told of an error, if it still waits.
-  private void send(Wire own, Reply reply, long unique, int error) {
+  private void send(FuseChannel own, Reply reply, long unique, int error) {
     try {
       memory.send(own, reply, unique, error);
     } catch (IOException e) {
@@ -156,7 +157,7 @@ public final class FuseServer {
   /// Writes the answer.
   ///
   /// @return the error that it says or 0; empty if there is none
-  private OptionalInt answer(MemorySegment request, Reply reply, Wire own) {
+  private OptionalInt answer(MemorySegment request, Reply reply, FuseChannel own) {
     if (request.byteSize() < RequestHeader.BYTES) {
       statistics.countMalformed();
       return OptionalInt.empty();
@@ -166,7 +167,7 @@ public final class FuseServer {
     int error = 0;
     try {
       if (header.length() != request.byteSize()) {
-        throw new FuseFailure(Errno.EINVAL);
+        throw new FuseException(Errno.EINVAL);
       }
       Optional<Opcode> opcode = Opcode.of(header.opcode());
       MemorySegment body = request.asSlice(RequestHeader.BYTES);
@@ -182,7 +183,7 @@ public final class FuseServer {
       } else {
         error = handled(header, operation.get(), reply);
       }
-    } catch (FuseFailure e) {
+    } catch (FuseException e) {
       statistics.countMalformed();
       error = e.errno().number();
     } catch (RuntimeException | Error e) {
@@ -194,17 +195,17 @@ public final class FuseServer {
   }
 
   /// Whether it is sent later, when the kernel has dropped pages.
-  private boolean putOff(RequestHeader header, Reply reply, Wire own) {
+  private boolean putOff(RequestHeader header, Reply reply, FuseChannel own) {
     Optional<Reply.Drop> drop = reply.drop();
     if (drop.isEmpty()) {
       return false;
     }
-    byte[] answer = reply.forLater();
+    byte[] response = reply.forLater();
     return later.start(
         header.unique(),
         _ -> {
           try (Arena arena = Arena.ofConfined()) {
-            Reply same = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(answer);
+            Reply same = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(response);
             send(own.shared(), same, header.unique(), dropped(header, drop.get()));
           }
         });
@@ -212,7 +213,7 @@ public final class FuseServer {
 
   /// Waits without holding up others.
   private void answerLater(
-      RequestHeader header, Operation.SetLock lock, Wire own, Signals signals) {
+      RequestHeader header, Operation.SetLock lock, FuseChannel own, RequestInterrupts signals) {
     try (Arena arena = Arena.ofConfined()) {
       Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, signals);
       int error = handled(header, lock, reply);
@@ -254,7 +255,7 @@ public final class FuseServer {
       }
       handler.handle(header, operation, reply);
       return 0;
-    } catch (FuseFailure e) {
+    } catch (FuseException e) {
       return e.errno().number();
     } catch (RuntimeException | Error e) {
       return broken(header, e);
@@ -262,10 +263,10 @@ public final class FuseServer {
   }
 
   /// Who gets no answer waits for ever, so there is one whatever has gone wrong.
-  private int broken(RequestHeader header, Throwable why) {
+  private int broken(RequestHeader header, Throwable reason) {
     statistics.countInternal();
     try {
-      log.accept("internal error in " + Statistics.name(header.opcode()) + ": " + why);
+      log.accept("internal error in " + Statistics.name(header.opcode()) + ": " + reason);
     } catch (OutOfMemoryError e) {
       // Then nobody reads of it.
     }
@@ -294,6 +295,6 @@ public final class FuseServer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    wires.forEach(Wire::close);
+    wires.forEach(FuseChannel::close);
   }
 }

@@ -11,7 +11,7 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   static final int MAJOR = 7;
 
   /// Linux 5.4; older ones have no requests of a mebibyte.
-  static final int MINOR_MIN = 31;
+  static final int MIN_MINOR = 31;
 
   /// The version whose messages are written here.
   private static final int MINOR = 36;
@@ -44,16 +44,16 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   /// Linux 6.6.
   private static final long MAPS_DIRECT_HANDLES = 1L << 36;
 
-  private static final int BACKGROUND_MAX = 64;
+  private static final int MAX_BACKGROUND = 64;
   private static final int CONGESTION = 48;
   private static final int PAGE_BYTES = 4096;
 
   /// The largest read and write, and so what buffers must hold beside headers.
-  static final int DATA_BYTES_MAX = 1 << 20;
+  static final int MAX_DATA_BYTES = 1 << 20;
 
   /// @return empty if the kernel first wants to hear of our major version
-  static Optional<Negotiation> of(MemorySegment body) throws FuseFailure {
-    Input in = new Input(body);
+  static Optional<Negotiation> of(MemorySegment body) throws FuseException {
+    RequestBody in = new RequestBody(body);
     int major = in.int32();
     int minor = in.int32();
     if (major > MAJOR) {
@@ -68,7 +68,7 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   }
 
   boolean supported() {
-    return major == MAJOR && minor >= MINOR_MIN;
+    return major == MAJOR && minor >= MIN_MINOR;
   }
 
   boolean mapsDirectHandles() {
@@ -98,9 +98,9 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
     }
     reply.int32(MAJOR).int32(Math.min(minor, MINOR));
     reply.int32(readAheadBytes).int32((int) (flags & wanted));
-    reply.int16(BACKGROUND_MAX).int16(CONGESTION);
+    reply.int16(MAX_BACKGROUND).int16(CONGESTION);
     // Nanoseconds; pages of a request; no alignment of mappings.
-    reply.int32(DATA_BYTES_MAX).int32(1).int16(DATA_BYTES_MAX / PAGE_BYTES).int16(0);
+    reply.int32(MAX_DATA_BYTES).int32(1).int16(MAX_DATA_BYTES / PAGE_BYTES).int16(0);
     reply.int32((int) ((flags & wanted) >>> Integer.SIZE)).zeros(28);
   }
 

@@ -31,7 +31,7 @@ final class OperationDecoder {
   private static final int SEEK_HOLE = 4;
 
   /// More than fit into the largest request.
-  private static final int FORGOTTEN_MAX = 1 << 17;
+  private static final int MAX_FORGOTTEN = 1 << 17;
 
   /// Of locks, which the kernel names when it reads past its pages.
   private static final int READ_HAS_OWNER = 2;
@@ -39,9 +39,9 @@ final class OperationDecoder {
   private OperationDecoder() {}
 
   /// @return empty for what is not supported
-  /// @throws FuseFailure EINVAL for a body that is too short, EILSEQ for a name that is not UTF-8
-  static Optional<Operation> decode(Opcode opcode, MemorySegment body) throws FuseFailure {
-    Input in = new Input(body);
+  /// @throws FuseException EINVAL for a body that is too short, EILSEQ for a name that is not UTF-8
+  static Optional<Operation> decode(Opcode opcode, MemorySegment body) throws FuseException {
+    RequestBody in = new RequestBody(body);
     @Nullable Operation operation =
         switch (opcode) {
           case LOOKUP -> new Operation.Lookup(in.text());
@@ -89,11 +89,11 @@ final class OperationDecoder {
     return Optional.ofNullable(operation);
   }
 
-  private static Operation batchForget(Input in) throws FuseFailure {
+  private static Operation batchForget(RequestBody in) throws FuseException {
     int count = in.int32();
     in.skip(4);
-    if (count < 0 || count > FORGOTTEN_MAX) {
-      throw new FuseFailure(Errno.EINVAL);
+    if (count < 0 || count > MAX_FORGOTTEN) {
+      throw new FuseException(Errno.EINVAL);
     }
     List<Forgotten> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -102,7 +102,7 @@ final class OperationDecoder {
     return new Operation.BatchForget(nodes);
   }
 
-  private static Operation setAttributes(Input in) throws FuseFailure {
+  private static Operation setAttributes(RequestBody in) throws FuseException {
     int valid = in.int32();
     in.skip(4);
     long handle = in.int64();
@@ -136,7 +136,7 @@ final class OperationDecoder {
   }
 
   private static Optional<TimeChange> time(int valid, int wanted, int now, Moment moment)
-      throws FuseFailure {
+      throws FuseException {
     if ((valid & wanted) == 0) {
       return Optional.empty();
     }
@@ -147,13 +147,13 @@ final class OperationDecoder {
         || moment.nanos >= NANOS
         || moment.seconds < Instant.MIN.getEpochSecond()
         || moment.seconds > Instant.MAX.getEpochSecond()) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     return Optional.of(
         new TimeChange(Optional.of(Instant.ofEpochSecond(moment.seconds, moment.nanos))));
   }
 
-  private static Operation make(Opcode opcode, Input in) throws FuseFailure {
+  private static Operation make(Opcode opcode, RequestBody in) throws FuseException {
     if (opcode == Opcode.CREATE) {
       int flags = in.int32();
       int mode = in.int32();
@@ -172,7 +172,7 @@ final class OperationDecoder {
     return new Operation.MakeNode(in.text(), mode, umask, device);
   }
 
-  private static Operation rename(Opcode opcode, Input in) throws FuseFailure {
+  private static Operation rename(Opcode opcode, RequestBody in) throws FuseException {
     long parent = in.int64();
     int flags = 0;
     if (opcode == Opcode.RENAME2) {
@@ -182,19 +182,19 @@ final class OperationDecoder {
     return new Operation.Rename(in.text(), parent, in.text(), flags);
   }
 
-  private static Operation read(Opcode opcode, Input in) throws FuseFailure {
+  private static Operation read(Opcode opcode, RequestBody in) throws FuseException {
     long handle = in.int64();
     long offset = in.int64();
     int size = in.int32();
     if (offset < 0 || size < 0) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     return opcode == Opcode.READ
         ? new Operation.Read(handle, offset, size, (in.int32() & READ_HAS_OWNER) != 0)
         : new Operation.ReadDirectory(handle, offset, size, opcode == Opcode.READDIRPLUS);
   }
 
-  private static Operation write(Input in) throws FuseFailure {
+  private static Operation write(RequestBody in) throws FuseException {
     long handle = in.int64();
     long offset = in.int64();
     int size = in.int32();
@@ -203,7 +203,7 @@ final class OperationDecoder {
     int flags = in.int32();
     in.skip(4);
     if (offset < 0 || offset > Long.MAX_VALUE - Integer.MAX_VALUE) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     // What the kernel writes back of mapped pages has its place, whoever has the file open.
     boolean mapped = (how & WRITTEN_BACK) != 0;
@@ -213,13 +213,13 @@ final class OperationDecoder {
     return new Operation.Write(handle, offset, append, sync, uncached, mapped, in.bytes(size));
   }
 
-  private static Operation flush(Input in) throws FuseFailure {
+  private static Operation flush(RequestBody in) throws FuseException {
     long handle = in.int64();
     in.skip(8);
     return new Operation.Flush(handle, in.int64());
   }
 
-  private static Operation lock(Opcode opcode, Input in) throws FuseFailure {
+  private static Operation lock(Opcode opcode, RequestBody in) throws FuseException {
     long handle = in.int64();
     long owner = in.int64();
     long start = in.int64();
@@ -228,7 +228,7 @@ final class OperationDecoder {
     int process = in.int32();
     int how = in.int32();
     if (start < 0 || end < start) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     LockRange lock = new LockRange(start, end, lockType(type), process);
     return opcode == Opcode.GETLK
@@ -237,26 +237,26 @@ final class OperationDecoder {
             handle, owner, lock, (how & LOCKS_FILE) != 0, opcode == Opcode.SETLKW);
   }
 
-  private static LockType lockType(int number) throws FuseFailure {
+  private static LockType lockType(int number) throws FuseException {
     for (LockType type : LockType.values()) {
       if (type.number() == number) {
         return type;
       }
     }
-    throw new FuseFailure(Errno.EINVAL);
+    throw new FuseException(Errno.EINVAL);
   }
 
-  private static Operation seek(Input in) throws FuseFailure {
+  private static Operation seek(RequestBody in) throws FuseException {
     long handle = in.int64();
     long offset = in.int64();
     int whence = in.int32();
     if (whence != SEEK_DATA && whence != SEEK_HOLE) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     return new Operation.Seek(handle, offset, whence == SEEK_HOLE);
   }
 
-  private static Operation copyRange(Input in) throws FuseFailure {
+  private static Operation copyRange(RequestBody in) throws FuseException {
     long handle = in.int64();
     long offset = in.int64();
     in.skip(8); // the node that is written
@@ -264,12 +264,12 @@ final class OperationDecoder {
     long targetOffset = in.int64();
     long length = in.int64();
     if (offset < 0 || targetOffset < 0 || length < 0) {
-      throw new FuseFailure(Errno.EINVAL);
+      throw new FuseException(Errno.EINVAL);
     }
     return new Operation.CopyRange(handle, offset, targetHandle, targetOffset, length);
   }
 
-  private static Operation extendedAttribute(Opcode opcode, Input in) throws FuseFailure {
+  private static Operation extendedAttribute(Opcode opcode, RequestBody in) throws FuseException {
     if (opcode == Opcode.REMOVEXATTR) {
       return new Operation.RemoveExtendedAttribute(in.text());
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// again.
 public final class Reply {
   private static final int HEADER = 16;
-  private static final int KEPT_NANOS_MAX = 999_999_999;
+  private static final int MAX_KEPT_NANOS = 999_999_999;
   private static final int BLOCK_BYTES = 512;
 
   /// What programs are told to read and write at once.
@@ -25,7 +25,7 @@ public final class Reply {
 
   private final MemorySegment out;
   private final Duration staleness;
-  private final Signals signals;
+  private final RequestInterrupts signals;
   private long end = HEADER;
   private Optional<Drop> drop = Optional.empty();
   private long outdated;
@@ -51,22 +51,22 @@ public final class Reply {
   /// @param out room for the largest answer
   /// @param staleness how long the kernel may answer from what it was told
   Reply(MemorySegment out, Duration staleness) {
-    this(out, staleness, new Signals());
+    this(out, staleness, new RequestInterrupts());
   }
 
   /// @param signals of the program that waits for the answer
-  Reply(MemorySegment out, Duration staleness, Signals signals) {
+  Reply(MemorySegment out, Duration staleness, RequestInterrupts signals) {
     this.out = out;
     this.staleness = staleness;
     this.signals = signals;
   }
 
   /// Those of the program that waits for the answer, if it may wait for long; else none come.
-  public Signals signals() {
+  public RequestInterrupts signals() {
     return signals;
   }
 
-  /// @param now what {@link KernelMemory#moment} says before the answer is looked for
+  /// @param now what {@link KernelCache#moment} says before the answer is looked for
   void clear(long now) {
     end = HEADER;
     drop = Optional.empty();
@@ -78,7 +78,7 @@ public final class Reply {
     listedAt.clear();
   }
 
-  /// How often something had been taken back when the request came: {@link KernelMemory}.
+  /// How often something had been taken back when the request came: {@link KernelCache}.
   public long moment() {
     return moment;
   }
@@ -143,7 +143,7 @@ public final class Reply {
   }
 
   private int left(long nowNanos) {
-    return Math.clamp(attributesUntilNanos - nowNanos, 0, KEPT_NANOS_MAX);
+    return Math.clamp(attributesUntilNanos - nowNanos, 0, MAX_KEPT_NANOS);
   }
 
   void keepNothing() {
@@ -166,11 +166,11 @@ public final class Reply {
   }
 
   /// The kernel drops these before it gets the answer, which must be short.
-  public void dropFirst(long node, OldPages pages) {
+  public void dropFirst(long node, StalePages pages) {
     drop = Optional.of(new Drop(node, pages));
   }
 
-  record Drop(long node, OldPages pages) {}
+  record Drop(long node, StalePages pages) {}
 
   Optional<Drop> drop() {
     return drop;
@@ -270,14 +270,14 @@ public final class Reply {
 
   /// A value of any length, or only its length if there is no room for anything.
   ///
-  /// @throws FuseFailure ERANGE if the room is too small
-  public void value(byte[] value, int room) throws FuseFailure {
+  /// @throws FuseException ERANGE if the room is too small
+  public void value(byte[] value, int room) throws FuseException {
     if (room == 0) {
       int32(value.length).int32(0);
       return;
     }
     if (value.length > room) {
-      throw new FuseFailure(Errno.ERANGE);
+      throw new FuseException(Errno.ERANGE);
     }
     bytes(value);
   }

@@ -14,6 +14,6 @@ public interface RequestHandler {
 
   /// Does what is asked and writes the answer, if the operation has one.
   ///
-  /// @throws FuseFailure the answer is this error; what was written is dropped
-  void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure;
+  /// @throws FuseException the answer is this error; what was written is dropped
+  void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException;
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// What a mount has answered so far.
 public final class Statistics {
   /// Numbers of opcodes beyond these count as one.
-  private static final int OPCODES_MAX = 4096;
+  private static final int MAX_OPCODES = 4096;
 
   /// An extended attribute of everything in a mount, in no list: what {@link #toString} says.
   static final String ATTRIBUTE = "user.skerry.requests";
@@ -40,7 +40,7 @@ public final class Statistics {
   static String name(int opcode) {
     return Opcode.of(opcode)
         .map(Opcode::name)
-        .orElse(opcode >= 0 && opcode < OPCODES_MAX ? "opcode " + opcode : "other opcodes");
+        .orElse(opcode >= 0 && opcode < MAX_OPCODES ? "opcode " + opcode : "other opcodes");
   }
 
   /// Everything on one line.

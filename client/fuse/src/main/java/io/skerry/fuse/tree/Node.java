@@ -24,13 +24,13 @@ public final class Node {
   private long allowed;
   private long takenBack;
 
-  volatile Optional<Known> known = Optional.empty();
+  volatile Optional<CachedLookup> known = Optional.empty();
 
   /// Of a directory, once it was needed: every name in it begins so.
   volatile Optional<String> byNumber = Optional.empty();
 
   /// Most nodes are never opened.
-  private @Nullable KernelPages pages;
+  private @Nullable PageCacheState pages;
 
   private volatile Optional<NodeAttributes> told = Optional.empty();
 
@@ -127,9 +127,9 @@ public final class Node {
   }
 
   /// What the kernel keeps of its content.
-  public synchronized KernelPages pages() {
+  public synchronized PageCacheState pages() {
     if (pages == null) {
-      pages = new KernelPages();
+      pages = new PageCacheState();
     }
     return pages;
   }

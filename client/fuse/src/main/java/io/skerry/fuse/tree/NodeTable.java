@@ -4,9 +4,9 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
-import io.skerry.client.spi.KeptStatus;
+import io.skerry.client.spi.LeasedStatus;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node.Link;
 import io.skerry.proto.types.FileType;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ public final class NodeTable {
   public static final long ROOT = 1;
 
   /// Answers are good for a moment, and larger than their nodes, which may be millions.
-  static final int REMEMBERED_MAX = 16_384;
+  static final int MAX_REMEMBERED = 16_384;
 
   private final String rootPath;
   private final Map<Long, Node> byId = new HashMap<>();
@@ -42,23 +42,23 @@ public final class NodeTable {
     byInode.put(root.inode(), node);
   }
 
-  /// @throws FuseFailure ESTALE for a number that is not known
-  public synchronized Node node(long id) throws FuseFailure {
+  /// @throws FuseException ESTALE for a number that is not known
+  public synchronized Node node(long id) throws FuseException {
     Node node = byId.get(id);
     if (node == null) {
-      throw new FuseFailure(Errno.ESTALE);
+      throw new FuseException(Errno.ESTALE);
     }
     return node;
   }
 
   /// The way to a node for the library.
   ///
-  /// @throws FuseFailure ESTALE if no name of it is known any more
-  public synchronized String path(Node node) throws FuseFailure {
+  /// @throws FuseException ESTALE if no name of it is known any more
+  public synchronized String path(Node node) throws FuseException {
     if (node.type() == FileType.DIRECTORY) {
       return byNumber(node);
     }
-    return byName(node).orElseThrow(() -> new FuseFailure(Errno.ESTALE));
+    return byName(node).orElseThrow(() -> new FuseException(Errno.ESTALE));
   }
 
   /// The way to a node by the name that it had last.
@@ -218,10 +218,10 @@ public final class NodeTable {
   }
 
   /// Remembers what a name of a node answers.
-  public synchronized void remember(Node node, Known answer) {
-    node.known = Optional.of(answer);
+  public synchronized void remember(Node node, CachedLookup response) {
+    node.known = Optional.of(response);
     remembering.addLast(node);
-    if (remembering.size() > REMEMBERED_MAX) {
+    if (remembering.size() > MAX_REMEMBERED) {
       remembering.removeFirst().known = Optional.empty();
     }
   }
@@ -229,7 +229,7 @@ public final class NodeTable {
   /// What a name leads to, if it was asked a moment ago and cannot have changed.
   ///
   /// @param moment how often something has been taken back until now
-  public Optional<KeptStatus> known(Node parent, String name, FileSystem asking, long moment) {
+  public Optional<LeasedStatus> known(Node parent, String name, FileSystem asking, long moment) {
     Node node;
     synchronized (this) {
       node = byLink.get(new Link(parent.id(), name));
@@ -237,14 +237,14 @@ public final class NodeTable {
     return node == null
         ? Optional.empty()
         : node.known
-            .filter(answer -> answer.parent() == parent.id() && answer.name().equals(name))
-            .filter(answer -> answer.answers(asking, moment))
-            .map(Known::found);
+            .filter(response -> response.parent() == parent.id() && response.name().equals(name))
+            .filter(response -> response.answers(asking, moment))
+            .map(CachedLookup::found);
   }
 
   /// The same for a node by its last name.
-  public Optional<KeptStatus> known(Node node, FileSystem asking, long moment) {
-    return node.known.filter(answer -> answer.answers(asking, moment)).map(Known::found);
+  public Optional<LeasedStatus> known(Node node, FileSystem asking, long moment) {
+    return node.known.filter(response -> response.answers(asking, moment)).map(CachedLookup::found);
   }
 
   /// The node of an inode, if the kernel knows it.

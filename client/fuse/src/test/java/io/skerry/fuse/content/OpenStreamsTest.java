@@ -1,7 +1,7 @@
 package io.skerry.fuse.content;
 
+import static io.skerry.fuse.content.OpenStreams.MAX_STREAMS;
 import static io.skerry.fuse.content.OpenStreams.REST_NANOS;
-import static io.skerry.fuse.content.OpenStreams.STREAMS_MAX;
 import static io.skerry.fuse.content.StreamWindows.WINDOWS;
 import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 import static java.util.Objects.requireNonNull;
@@ -120,7 +120,7 @@ final class OpenStreamsTest {
   void streamsAreBoundedAndThoseThatRestMakeWay() throws Exception {
     StreamWindows busy = begin(0);
     StreamWindows resting = begin(0);
-    for (int i = 2; i < STREAMS_MAX; i++) {
+    for (int i = 2; i < MAX_STREAMS; i++) {
       begin(0);
     }
     now.set(REST_NANOS - 1);

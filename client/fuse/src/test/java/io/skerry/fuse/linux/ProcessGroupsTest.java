@@ -69,7 +69,7 @@ class ProcessGroupsTest {
   }
 
   private void says(int thread, String status) throws IOException {
-    Path folder = Files.createDirectories(proc.resolve(String.valueOf(thread)));
-    Files.writeString(folder.resolve("status"), status);
+    Path dir = Files.createDirectories(proc.resolve(String.valueOf(thread)));
+    Files.writeString(dir.resolve("status"), status);
   }
 }

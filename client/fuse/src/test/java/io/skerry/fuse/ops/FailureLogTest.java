@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
@@ -22,14 +22,14 @@ final class FailureLogTest {
 
   @Test
   void eachReasonStandsOnceAndOnlySoManyOfThem() {
-    log.refused(SYNC, new FuseFailure(Errno.EBADF));
-    log.refused(SYNC, new FuseFailure(Errno.EINVAL, "why"));
-    log.refused(SYNC, new FuseFailure(Errno.EINVAL, "why"));
+    log.refused(SYNC, new FuseException(Errno.EBADF));
+    log.refused(SYNC, new FuseException(Errno.EINVAL, "why"));
+    log.refused(SYNC, new FuseException(Errno.EINVAL, "why"));
     assertEquals(List.of("not supported, answered by EINVAL: Sync: why"), lines);
-    for (int i = 0; i < 2 * FailureLog.REASONS_MAX; i++) {
-      log.refused(SYNC, new FuseFailure(Errno.EINVAL, "flags " + i));
+    for (int i = 0; i < 2 * FailureLog.MAX_REASONS; i++) {
+      log.refused(SYNC, new FuseException(Errno.EINVAL, "flags " + i));
     }
-    assertEquals(FailureLog.REASONS_MAX, lines.size());
+    assertEquals(FailureLog.MAX_REASONS, lines.size());
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,8 +48,8 @@ final class PosixAclTest {
             "0200000001",
             "0200000003000600ffffffff",
             "0200000001000900ffffffff")) {
-      FuseFailure refused =
-          assertThrows(FuseFailure.class, () -> PosixAcl.decoded(bytes(wrong)), wrong);
+      FuseException refused =
+          assertThrows(FuseException.class, () -> PosixAcl.decoded(bytes(wrong)), wrong);
       assertEquals(Errno.EINVAL, refused.errno());
     }
   }

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Test;
 
 /// The server between a kernel made of two queues and a handler that knows one name.
 final class FuseServerTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final int ANSWER_BYTES_MAX = 4_096;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int MAX_RESPONSE_BYTES = 4_096;
   private static final int ENDLESS = 6;
 
   private final Kernel kernel = new Kernel();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<OldPages.Range> old = new CompletableFuture<>();
+  private final CompletableFuture<StalePages.Range> old = new CompletableFuture<>();
   private final FuseServer server = new FuseServer(kernel, Duration.ZERO, this::handle, log::add);
 
   /// What the server reads from and writes to.
-  private static final class Kernel implements Wire {
+  private static final class Kernel implements FuseChannel {
     private final BlockingQueue<MemorySegment> requests = new LinkedBlockingQueue<>();
-    private final BlockingQueue<MemorySegment> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<MemorySegment> responses = new LinkedBlockingQueue<>();
 
     @Override
     public long read(MemorySegment request) throws IOException {
@@ -45,20 +45,20 @@ final class FuseServerTest {
     }
 
     @Override
-    public boolean write(MemorySegment answer) throws IOException {
-      if (answer.byteSize() > ANSWER_BYTES_MAX) {
+    public boolean write(MemorySegment response) throws IOException {
+      if (response.byteSize() > MAX_RESPONSE_BYTES) {
         throw new IOException("Invalid argument");
       }
-      return answers.add(MemorySegment.ofArray(answer.toArray(ValueLayout.JAVA_BYTE)));
+      return responses.add(MemorySegment.ofArray(response.toArray(ValueLayout.JAVA_BYTE)));
     }
 
     @Override
-    public Wire another() {
+    public FuseChannel another() {
       return this;
     }
 
     @Override
-    public Wire shared() {
+    public FuseChannel shared() {
       return this;
     }
 
@@ -72,7 +72,7 @@ final class FuseServerTest {
     }
   }
 
-  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
+  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException {
     switch (operation) {
       case Operation.ReadLink _ -> reply.bytes(new byte[header.node() == ENDLESS ? 4_096 : 1]);
       case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("no room");
@@ -80,7 +80,7 @@ final class FuseServerTest {
       case Operation.GetAttributes _ ->
           reply.int64(7).dropFirst(header.node(), told -> told.accept(old.join()));
       case Operation.Forget _ -> reply.int64(header.node());
-      default -> throw new FuseFailure(Errno.ENOENT);
+      default -> throw new FuseException(Errno.ENOENT);
     }
   }
 
@@ -90,17 +90,17 @@ final class FuseServerTest {
 
   private MemorySegment asked(MemorySegment request) throws InterruptedException {
     kernel.requests.add(request);
-    return kernel.answers.take();
+    return kernel.responses.take();
   }
 
-  private static int error(MemorySegment answer) {
-    return -answer.get(Layouts.INT, 4);
+  private static int error(MemorySegment response) {
+    return -response.get(Layouts.INT, 4);
   }
 
   private void start() throws IOException, InterruptedException {
     kernel.requests.add(init(7, 40).request(Opcode.INIT.number(), 1, 0));
     server.start(2);
-    MemorySegment agreed = kernel.answers.take();
+    MemorySegment agreed = kernel.responses.take();
     assertEquals(80, agreed.byteSize());
     assertEquals(7, agreed.get(Layouts.INT, 16));
     assertEquals(1 << 20, agreed.get(Layouts.INT, 36));
@@ -114,12 +114,12 @@ final class FuseServerTest {
       kernel.requests.add(
           new Bytes().int64(0).int64(0).request(Opcode.GETATTR.number(), unique, 9));
     }
-    MemorySegment answer = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
-    assertEquals(42, answer.get(Layouts.LONG, 8));
-    old.complete(new OldPages.Range(100, 4_096));
+    MemorySegment response = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
+    assertEquals(42, response.get(Layouts.LONG, 8));
+    old.complete(new StalePages.Range(100, 4_096));
     int notices = 0;
-    for (int answers = 0; answers < 3; ) {
-      MemorySegment next = kernel.answers.take();
+    for (int responses = 0; responses < 3; ) {
+      MemorySegment next = kernel.responses.take();
       if (next.get(Layouts.LONG, 8) == 0) {
         assertEquals(9, next.get(Layouts.LONG, 16));
         assertEquals(100, next.get(Layouts.LONG, 24));
@@ -127,8 +127,8 @@ final class FuseServerTest {
         notices++;
       } else {
         assertEquals(7, next.get(Layouts.LONG, 16));
-        answers++;
-        assertTrue(answers <= notices);
+        responses++;
+        assertTrue(responses <= notices);
       }
     }
     kernel.end(2);
@@ -137,15 +137,15 @@ final class FuseServerTest {
   @Test
   void requestsAreAnsweredUntilItIsUnmounted() throws Exception {
     start();
-    MemorySegment answer = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
-    assertEquals(17, answer.get(Layouts.INT, 0));
-    assertEquals(0, error(answer));
-    assertEquals(42, answer.get(Layouts.LONG, 8));
-    answer = asked(new Bytes().text("no").request(Opcode.LOOKUP.number(), 43, 1));
-    assertEquals(Errno.ENOENT.number(), error(answer));
-    assertEquals(16, answer.byteSize());
+    MemorySegment response = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
+    assertEquals(17, response.get(Layouts.INT, 0));
+    assertEquals(0, error(response));
+    assertEquals(42, response.get(Layouts.LONG, 8));
+    response = asked(new Bytes().text("no").request(Opcode.LOOKUP.number(), 43, 1));
+    assertEquals(Errno.ENOENT.number(), error(response));
+    assertEquals(16, response.byteSize());
     kernel.end(2);
-    assertTrue(server.awaitEnd(PATIENCE));
+    assertTrue(server.awaitEnd(TIMEOUT));
   }
 
   @Test
@@ -176,7 +176,7 @@ final class FuseServerTest {
         error(asked(new Bytes().int64(4).request(Opcode.ACCESS.number(), 9, 1))));
     assertTrue(log.stream().anyMatch(line -> line.contains("a bug")), log.toString());
     kernel.end(2);
-    assertTrue(server.awaitEnd(PATIENCE));
+    assertTrue(server.awaitEnd(TIMEOUT));
     String line = server.statistics().toString();
     assertTrue(line.contains("3 malformed, 1 internal"), line);
   }
@@ -195,7 +195,7 @@ final class FuseServerTest {
     }
     assertEquals(0, error(asked(new Bytes().request(Opcode.READLINK.number(), 14, 5))));
     kernel.end(2);
-    assertTrue(server.awaitEnd(PATIENCE));
+    assertTrue(server.awaitEnd(TIMEOUT));
   }
 
   @Test
@@ -204,8 +204,8 @@ final class FuseServerTest {
     kernel.requests.add(new Bytes().int64(1).request(Opcode.FORGET.number(), 10, 5));
     kernel.requests.add(new Bytes().int64(1).request(Opcode.INTERRUPT.number(), 11, 0));
     kernel.end(2);
-    assertTrue(server.awaitEnd(PATIENCE));
-    assertTrue(kernel.answers.isEmpty());
+    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(kernel.responses.isEmpty());
   }
 
   @Test
@@ -221,11 +221,11 @@ final class FuseServerTest {
     kernel.requests.add(init(7, 31).request(Opcode.INIT.number(), 2, 0));
     server.start(1);
     List<Integer> minors = new ArrayList<>();
-    minors.add(kernel.answers.take().get(Layouts.INT, 20));
-    minors.add(kernel.answers.take().get(Layouts.INT, 20));
+    minors.add(kernel.responses.take().get(Layouts.INT, 20));
+    minors.add(kernel.responses.take().get(Layouts.INT, 20));
     assertEquals(List.of(36, 31), minors);
     assertFalse(server.awaitEnd(Duration.ZERO));
     kernel.end(1);
-    assertTrue(server.awaitEnd(PATIENCE));
+    assertTrue(server.awaitEnd(TIMEOUT));
   }
 }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.TestReporter;
 
 /// Requests as linux/fuse.h lays them out.
 final class OperationDecoderTest {
-  private static Operation decoded(Opcode opcode, Bytes body) throws FuseFailure {
+  private static Operation decoded(Opcode opcode, Bytes body) throws FuseException {
     return OperationDecoder.decode(opcode, body.body()).orElseThrow();
   }
 
   private static void refused(Errno errno, Opcode opcode, Bytes body) {
-    FuseFailure failure =
-        assertThrows(FuseFailure.class, () -> OperationDecoder.decode(opcode, body.body()));
+    FuseException failure =
+        assertThrows(FuseException.class, () -> OperationDecoder.decode(opcode, body.body()));
     assertEquals(errno, failure.errno());
   }
 
@@ -146,7 +146,7 @@ final class OperationDecoderTest {
       Opcode opcode = opcodes.get(random.nextInt(opcodes.size()));
       try {
         OperationDecoder.decode(opcode, MemorySegment.ofArray(body));
-      } catch (FuseFailure e) {
+      } catch (FuseException e) {
         // The answer that malformed requests get; anything else fails the test.
       }
     }

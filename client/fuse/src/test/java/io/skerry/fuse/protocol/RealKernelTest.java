@@ -30,7 +30,7 @@ final class RealKernelTest {
         inode, 0, 0, 040755, 2, 0, 0, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
   }
 
-  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseFailure {
+  private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException {
     switch (operation) {
       case Operation.GetAttributes _ -> reply.known(directory(header.node()));
       case Operation.OpenDirectory _ -> reply.opened(1, 0);
@@ -46,33 +46,33 @@ final class RealKernelTest {
         lookups.incrementAndGet();
         reply.entry(2, directory(2));
       }
-      default -> throw new FuseFailure(Errno.ENOSYS);
+      default -> throw new FuseException(Errno.ENOSYS);
     }
   }
 
-  private static void run(String script, Path folder) throws Exception {
-    Process process = new ProcessBuilder("sh", "-c", script, folder.toString()).start();
+  private static void run(String script, Path dir) throws Exception {
+    Process process = new ProcessBuilder("sh", "-c", script, dir.toString()).start();
     assertTrue(process.waitFor(SECONDS, TimeUnit.SECONDS));
     assertEquals(0, process.exitValue(), script);
   }
 
   @Test
-  void aListingIsAcknowledgedAndItsNamesAreKeptUntilTheyAreDropped(@TempDir Path folder)
+  void aListingIsAcknowledgedAndItsNamesAreKeptUntilTheyAreDropped(@TempDir Path dir)
       throws Exception {
     String probe = "test -c /dev/fuse && : <>/dev/fuse && command -v fusermount3";
     assumeTrue(
         new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0,
         "needs fusermount3, and read and write access to /dev/fuse");
-    MountPoint point = new MountPoint(folder);
+    MountPoint point = new MountPoint(dir);
     FuseServer server =
         new FuseServer(point.mount("test", Set.of()), Duration.ofHours(1), this::handle, _ -> {});
     try {
       server.start(2);
-      run("test \"$(ls -m \"$0\")\" = 'a, b' && test -d \"$0/a\"", folder);
+      run("test \"$(ls -m \"$0\")\" = 'a, b' && test -d \"$0/a\"", dir);
       assertEquals(RECEIPT, forgotten.get(SECONDS, TimeUnit.SECONDS));
       assertEquals(0, lookups.get());
       server.memory().dropName(1, "a").get(SECONDS, TimeUnit.SECONDS);
-      run("test -d \"$0/a\"", folder);
+      run("test -d \"$0/a\"", dir);
       assertEquals(1, lookups.get());
     } finally {
       point.unmount(/* lazily= */ true);

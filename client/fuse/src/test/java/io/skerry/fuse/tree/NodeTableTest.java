@@ -9,7 +9,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseFailure;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class NodeTableTest {
   private final Node f;
   private final Node g;
 
-  NodeTableTest() throws FuseFailure {
+  NodeTableTest() throws FuseException {
     root = nodes.node(NodeTable.ROOT);
     a = nodes.lookedUp(root, "a", status("a", 11, FileType.DIRECTORY));
     f = nodes.lookedUp(a, "f", status("f", 12, FileType.REGULAR));
@@ -60,7 +60,7 @@ final class NodeTableTest {
   }
 
   private void stale(Node node) {
-    FuseFailure failure = assertThrows(FuseFailure.class, () -> nodes.path(node));
+    FuseException failure = assertThrows(FuseException.class, () -> nodes.path(node));
     assertEquals(Errno.ESTALE, failure.errno());
   }
 
@@ -80,7 +80,7 @@ final class NodeTableTest {
     assertEquals(by(10), nodes.path(root));
     assertEquals(by(11) + "/f", nodes.path(f));
     assertEquals(by(11) + "/new", nodes.path(a, "new"));
-    assertThrows(FuseFailure.class, () -> nodes.node(999));
+    assertThrows(FuseException.class, () -> nodes.node(999));
   }
 
   @Test
@@ -144,6 +144,6 @@ final class NodeTableTest {
     nodes.forget(g.id(), 1);
     assertEquals(by(10) + "/g", nodes.path(g));
     nodes.closed(g);
-    assertThrows(FuseFailure.class, () -> nodes.node(g.id()));
+    assertThrows(FuseException.class, () -> nodes.node(g.id()));
   }
 }

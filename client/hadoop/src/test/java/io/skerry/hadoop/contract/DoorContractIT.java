@@ -3,8 +3,8 @@ package io.skerry.hadoop.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.hadoop.TestCluster;
-import io.skerry.testkit.contract.Door;
-import io.skerry.testkit.contract.StrangerContract;
+import io.skerry.testkit.contract.FileSystemAdapter;
+import io.skerry.testkit.contract.MultiUserContract;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
@@ -23,12 +23,12 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 /// The contract of all doors through Hadoop's interface, as far as that goes.
 @ExtendWith(DoorContractIT.AsFarAsItGoes.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class DoorContractIT extends StrangerContract {
-  private static final Path FOLDER = new Path("/demo/doors");
+final class DoorContractIT extends MultiUserContract {
+  private static final Path DIR = new Path("/demo/doors");
   private static final FsPermission OPEN = new FsPermission((short) 0755);
 
   /// Hadoop's quotas count all of them.
-  private static final int COPIES = 3;
+  private static final int REPLICAS = 3;
 
   private Optional<HadoopDoor> alice = Optional.empty();
   private Optional<HadoopDoor> bob = Optional.empty();
@@ -47,33 +47,32 @@ final class DoorContractIT extends StrangerContract {
 
   private static HadoopDoor connect(String user) throws Exception {
     FileSystem files = files(user);
-    return new HadoopDoor(
-        files, FileContext.getFileContext(files.getUri(), files.getConf()), FOLDER);
+    return new HadoopDoor(files, FileContext.getFileContext(files.getUri(), files.getConf()), DIR);
   }
 
   @AfterAll
   void close() throws Exception {
-    alice.orElseThrow().files().delete(FOLDER, true);
+    alice.orElseThrow().files().delete(DIR, true);
     alice.orElseThrow().files().close();
     bob.orElseThrow().files().close();
   }
 
   @Override
-  protected Door make(String directory) throws Exception {
-    HadoopDoor made = alice.orElseThrow().in(new Path(FOLDER, directory));
+  protected FileSystemAdapter make(String directory) throws Exception {
+    HadoopDoor made = alice.orElseThrow().in(new Path(DIR, directory));
     made.files().mkdirs(made.root(), OPEN);
     return made;
   }
 
   @Override
-  protected Door stranger(String directory) {
-    return bob.orElseThrow().in(new Path(FOLDER, directory));
+  protected FileSystemAdapter stranger(String directory) {
+    return bob.orElseThrow().in(new Path(DIR, directory));
   }
 
   @Override
   protected void limit(String directory, long bytes, long inodes) throws Exception {
     try (FileSystem admin = files("admin")) {
-      admin.setQuota(new Path(FOLDER, directory), inodes, bytes * COPIES);
+      admin.setQuota(new Path(DIR, directory), inodes, bytes * REPLICAS);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.hadoop.contract;
 
-import io.skerry.testkit.contract.AclDoor;
-import io.skerry.testkit.contract.DoorException;
+import io.skerry.testkit.contract.AclAdapter;
+import io.skerry.testkit.contract.AdapterException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +12,10 @@ import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 
 /// Access control lists by Hadoop's interface.
-record HadoopAcls(HadoopDoor door) implements AclDoor {
+record HadoopAcls(HadoopDoor adapter) implements AclAdapter {
   @Override
-  public void setUsers(String path, Scope scope, Map<String, Integer> rights) throws DoorException {
+  public void setUsers(String path, Scope scope, Map<String, Integer> rights)
+      throws AdapterException {
     List<String> entries = new ArrayList<>(List.of("user::rwx", "group::---", "other::---"));
     rights.forEach(
         (user, his) ->
@@ -23,13 +24,15 @@ record HadoopAcls(HadoopDoor door) implements AclDoor {
     String prefix = scope == Scope.DEFAULT ? "default:" : "";
     List<AclEntry> list =
         entries.stream().map(entry -> AclEntry.parseAclEntry(prefix + entry, true)).toList();
-    HadoopDoor.doing(() -> door.files().setAcl(door.at(path), list));
+    HadoopDoor.doing(() -> adapter.files().setAcl(adapter.at(path), list));
   }
 
   @Override
-  public Map<String, Integer> users(String path, Scope scope) throws DoorException {
+  public Map<String, Integer> users(String path, Scope scope) throws AdapterException {
     AclEntryScope wanted = scope == Scope.DEFAULT ? AclEntryScope.DEFAULT : AclEntryScope.ACCESS;
-    return HadoopDoor.call(() -> door.files().getAclStatus(door.at(path))).getEntries().stream()
+    return HadoopDoor.call(() -> adapter.files().getAclStatus(adapter.at(path)))
+        .getEntries()
+        .stream()
         .filter(entry -> entry.getScope() == wanted && entry.getName() != null)
         .collect(Collectors.toMap(AclEntry::getName, HadoopAcls::rights));
   }

@@ -1,11 +1,11 @@
 package io.skerry.hadoop.contract;
 
-import io.skerry.testkit.contract.AclDoor;
-import io.skerry.testkit.contract.AttributeDoor;
-import io.skerry.testkit.contract.Door;
-import io.skerry.testkit.contract.DoorException;
-import io.skerry.testkit.contract.DoorException.Trouble;
-import io.skerry.testkit.contract.LinkDoor;
+import io.skerry.testkit.contract.AclAdapter;
+import io.skerry.testkit.contract.AdapterException;
+import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AttributeAdapter;
+import io.skerry.testkit.contract.FileSystemAdapter;
+import io.skerry.testkit.contract.LinkAdapter;
 import io.skerry.testkit.contract.OpenFile;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import org.apache.hadoop.security.AccessControlException;
 ///
 /// @param context renames in one step and says why not, as the file system alone does not
 record HadoopDoor(FileSystem files, FileContext context, Path root)
-    implements Door, LinkDoor, AttributeDoor {
+    implements FileSystemAdapter, LinkAdapter, AttributeAdapter {
   private static final int MODE = 0777;
 
   /// What failures say whose class means several things.
@@ -68,13 +68,13 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     T run() throws IOException;
   }
 
-  static <T> T call(Call<T> call) throws DoorException {
+  static <T> T call(Call<T> call) throws AdapterException {
     try {
       return call.run();
-    } catch (DoorException e) {
+    } catch (AdapterException e) {
       throw e;
     } catch (IOException e) {
-      throw new DoorException(trouble(e), e);
+      throw new AdapterException(trouble(e), e);
     }
   }
 
@@ -82,13 +82,13 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     void run() throws IOException;
   }
 
-  static void doing(Action action) throws DoorException {
+  static void doing(Action action) throws AdapterException {
     try {
       action.run();
-    } catch (DoorException e) {
+    } catch (AdapterException e) {
       throw e;
     } catch (IOException e) {
-      throw new DoorException(trouble(e), e);
+      throw new AdapterException(trouble(e), e);
     }
   }
 
@@ -120,12 +120,12 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     return failure instanceof AccessControlException ? Trouble.DENIED : Trouble.OTHER;
   }
 
-  private static DoorException refusal(Trouble trouble, String path) {
-    return new DoorException(trouble, new IOException(path));
+  private static AdapterException refusal(Trouble trouble, String path) {
+    return new AdapterException(trouble, new IOException(path));
   }
 
   @Override
-  public OpenFile open(String path, Mode mode) throws DoorException {
+  public OpenFile open(String path, Mode mode) throws AdapterException {
     Path file = at(path);
     return switch (mode) {
       case READ -> call(() -> new Reading(files.open(file), files.getFileStatus(file).getLen()));
@@ -141,17 +141,17 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     };
   }
 
-  private OpenFile append(Path file, Mode mode) throws DoorException {
+  private OpenFile append(Path file, Mode mode) throws AdapterException {
     return new Writing(call(() -> files.appendFile(file).build()), mode == Mode.APPEND);
   }
 
-  private OpenFile create(Path file, Mode mode) throws DoorException {
+  private OpenFile create(Path file, Mode mode) throws AdapterException {
     boolean overwrite = mode == Mode.REPLACE;
     return new Writing(
         call(() -> files.createFile(file).overwrite(overwrite).build()), /* appends= */ false);
   }
 
-  private boolean found(Path file) throws DoorException {
+  private boolean found(Path file) throws AdapterException {
     return call(() -> files.exists(file));
   }
 
@@ -169,7 +169,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
 
   private record Reading(FSDataInputStream in, long size) implements Unlocked {
     @Override
-    public byte[] read(long position, int length) throws DoorException {
+    public byte[] read(long position, int length) throws AdapterException {
       byte[] bytes = new byte[(int) Math.max(0, Math.min(length, size - position))];
       doing(() -> in.readFully(position, bytes));
       return bytes;
@@ -189,7 +189,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     public void sync() {}
 
     @Override
-    public void close() throws DoorException {
+    public void close() throws AdapterException {
       doing(in::close);
     }
   }
@@ -201,7 +201,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     }
 
     @Override
-    public void write(long position, byte[] bytes) throws DoorException {
+    public void write(long position, byte[] bytes) throws AdapterException {
       if (!appends && position != out.getPos()) {
         throw Beyond.WRITING_ANYWHERE.reached();
       }
@@ -219,19 +219,19 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     }
 
     @Override
-    public void sync() throws DoorException {
+    public void sync() throws AdapterException {
       doing(out::hsync);
     }
 
     @Override
-    public void close() throws DoorException {
+    public void close() throws AdapterException {
       doing(out::close);
     }
   }
 
   /// Hadoop makes the parents, too, and is content with a directory that is there.
   @Override
-  public void makeDirectory(String path) throws DoorException {
+  public void makeDirectory(String path) throws AdapterException {
     Path directory = at(path);
     doing(() -> files.getFileStatus(directory.getParent()));
     if (found(directory)) {
@@ -242,7 +242,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
 
   /// Hadoop lists a file as itself.
   @Override
-  public List<String> list(String path) throws DoorException {
+  public List<String> list(String path) throws AdapterException {
     Path directory = at(path);
     FileStatus[] entries = call(() -> files.listStatus(directory));
     if (entries.length == 1 && entries[0].getPath().equals(directory)) {
@@ -252,14 +252,14 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void delete(String path) throws DoorException {
+  public void delete(String path) throws AdapterException {
     if (!call(() -> files.delete(at(path), false))) {
       throw refusal(Trouble.MISSING, path);
     }
   }
 
   @Override
-  public void rename(String source, String target, boolean replace) throws DoorException {
+  public void rename(String source, String target, boolean replace) throws AdapterException {
     if (source.equals(target)) {
       throw Beyond.RENAMING_TO_ITSELF.reached();
     }
@@ -268,12 +268,12 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws DoorException {
+  public void renameAtOnce(String source, String target) throws AdapterException {
     rename(source, target, /* replace= */ true);
   }
 
   @Override
-  public void copy(String source, String target, boolean replace) throws DoorException {
+  public void copy(String source, String target, boolean replace) throws AdapterException {
     doing(
         () -> {
           FileStatus original = files.getFileStatus(at(source));
@@ -286,27 +286,27 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public LinkDoor links() {
+  public LinkAdapter links() {
     return this;
   }
 
   @Override
-  public AttributeDoor attributes() {
+  public AttributeAdapter attributes() {
     return this;
   }
 
   @Override
-  public AclDoor acls() {
+  public AclAdapter acls() {
     return new HadoopAcls(this);
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws DoorException {
+  public void makeSymbolic(String link, String target) throws AdapterException {
     doing(() -> files.createSymlink(new Path(target), at(link), false));
   }
 
   @Override
-  public String target(String link) throws DoorException {
+  public String target(String link) throws AdapterException {
     return call(() -> files.getLinkTarget(at(link)).toUri().getPath());
   }
 
@@ -316,7 +316,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public Status status(String path, boolean follow) throws DoorException {
+  public Status status(String path, boolean follow) throws AdapterException {
     Path file = at(path);
     FileStatus found =
         call(() -> follow ? files.getFileStatus(file) : files.getFileLinkStatus(file));
@@ -330,45 +330,45 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void setMode(String path, int mode) throws DoorException {
+  public void setMode(String path, int mode) throws AdapterException {
     doing(() -> files.setPermission(at(path), new FsPermission((short) mode)));
   }
 
   @Override
-  public String owner(String path) throws DoorException {
+  public String owner(String path) throws AdapterException {
     return call(() -> files.getFileStatus(at(path)).getOwner());
   }
 
   @Override
-  public void setOwner(String path, String owner) throws DoorException {
+  public void setOwner(String path, String owner) throws AdapterException {
     doing(() -> files.setOwner(at(path), owner, null));
   }
 
   @Override
-  public void setModified(String path, Instant time) throws DoorException {
+  public void setModified(String path, Instant time) throws AdapterException {
     doing(() -> files.setTimes(at(path), time.toEpochMilli(), -1));
   }
 
   @Override
-  public List<String> names(String path) throws DoorException {
+  public List<String> names(String path) throws AdapterException {
     return call(() -> files.listXAttrs(at(path))).stream()
         .map(name -> name.substring("user.".length()))
         .toList();
   }
 
   @Override
-  public byte[] get(String path, String name) throws DoorException {
+  public byte[] get(String path, String name) throws AdapterException {
     return call(() -> files.getXAttr(at(path), "user." + name));
   }
 
   @Override
-  public void set(String path, String name, byte[] value) throws DoorException {
+  public void set(String path, String name, byte[] value) throws AdapterException {
     EnumSet<XAttrSetFlag> any = EnumSet.allOf(XAttrSetFlag.class);
     doing(() -> files.setXAttr(at(path), "user." + name, value, any));
   }
 
   @Override
-  public void remove(String path, String name) throws DoorException {
+  public void remove(String path, String name) throws AdapterException {
     doing(() -> files.removeXAttr(at(path), "user." + name));
   }
 }

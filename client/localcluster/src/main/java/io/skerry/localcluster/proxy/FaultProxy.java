@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class FaultProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int PACKET_BYTES = 1_448;
-  private static final int SOCKETS_MAX = 2_048;
+  private static final int MAX_SOCKETS = 2_048;
   private static final int CONNECT_MILLIS = 2_000;
 
   /// The network path of one connection.
@@ -38,7 +38,7 @@ public final class FaultProxy implements AutoCloseable {
   private volatile boolean repliesHeld;
   private volatile long delayNanos;
   private volatile int runBytes = BUFFER_BYTES;
-  private volatile long replyBytesMax = Long.MAX_VALUE;
+  private volatile long maxReplyBytes = Long.MAX_VALUE;
   private final AtomicLong replyBytes = new AtomicLong();
 
   private FaultProxy(ServerSocket listener, InetSocketAddress target) {
@@ -75,7 +75,7 @@ public final class FaultProxy implements AutoCloseable {
   /// From now on each connection passes this many bytes of what the server answers and swallows the
   /// rest: the handshake gets through and a long reply does not.
   public void dropRepliesBeyond(long bytes) {
-    replyBytesMax = bytes;
+    maxReplyBytes = bytes;
   }
 
   /// Bytes that servers have answered on all connections so far, swallowed ones included.
@@ -125,7 +125,7 @@ public final class FaultProxy implements AutoCloseable {
     sockets.add(server);
     try (caller;
         server) {
-      if (listener.isClosed() || sockets.size() > SOCKETS_MAX) {
+      if (listener.isClosed() || sockets.size() > MAX_SOCKETS) {
         return;
       }
       Link link = links.from(caller.getPort());
@@ -171,7 +171,7 @@ public final class FaultProxy implements AutoCloseable {
       int passing = n;
       if (replies) {
         replyBytes.addAndGet(n);
-        passing = repliesHeld ? 0 : Math.clamp(replyBytesMax - passed, 0, n);
+        passing = repliesHeld ? 0 : Math.clamp(maxReplyBytes - passed, 0, n);
         passed += passing;
       }
       out.write(buffer, 0, passing);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// What passes the relay in front of node s1, and what waits.
 class FaultProxyTest {
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
   private static final int SILENCE_MILLIS = 300;
   private static final Map<String, Long> THIS_IS_M1 = Map.of("m1", ProcessHandle.current().pid());
 
@@ -73,7 +73,7 @@ class FaultProxyTest {
 
   private Socket connect() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 
@@ -85,7 +85,7 @@ class FaultProxyTest {
   private static void assertSilent(Socket socket) throws IOException {
     socket.setSoTimeout(SILENCE_MILLIS);
     assertThrows(SocketTimeoutException.class, () -> socket.getInputStream().read());
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
   }
 
   @Test
@@ -148,7 +148,7 @@ class FaultProxyTest {
         Optional<Callers.Caller> caller = Callers.of(accepted.getPort(), called, processes);
         assertEquals(Optional.of(new Callers.Caller(Optional.of("m2"))), caller);
       } finally {
-        other.destroyForcibly().waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        other.destroyForcibly().waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
   }

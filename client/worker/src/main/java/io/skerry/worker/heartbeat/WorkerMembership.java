@@ -6,11 +6,11 @@ import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
-import io.skerry.daemon.heartbeat.KeptServers;
+import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.net.Dialling;
+import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.ServerNames;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
   private volatile HeartbeatReply latest = HeartbeatReply.getDefaultInstance();
   private volatile long leaseEndNanos = System.nanoTime();
 
-  public WorkerMembership(HeartbeatSource source, KeptServers servers, SslContext tls) {
+  public WorkerMembership(HeartbeatSource source, PersistedServerList servers, SslContext tls) {
     this.tls = tls;
     this.heartbeats = new HeartbeatClient(source, servers, this::channel, this);
   }
@@ -64,7 +64,8 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
         channels.computeIfAbsent(
             address,
             target ->
-                HeartbeatChannels.watched(Dialling.to(target, ServerNames.ofRole(Role.METADATA)))
+                HeartbeatChannels.watched(
+                        ChannelResolver.to(target, ServerNames.ofRole(Role.METADATA)))
                     .sslContext(tls)
                     .directExecutor()
                     .disableRetry()

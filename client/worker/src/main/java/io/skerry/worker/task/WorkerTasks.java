@@ -74,13 +74,13 @@ public final class WorkerTasks {
   }
 
   private Step compact(int group, CompactTask task) throws SkerryException, InterruptedException {
-    Rewriting rewriting = new Rewriting(context, task);
+    CompactionTask rewriting = new CompactionTask(context, task);
     calls.replace(rewriting.write().toBuilder().setGroup(group).build());
     return new Step(Result.COMPACTED, rewriting.bytes(), Duration.ZERO);
   }
 
   private Step code(int group, CodeTask task) throws SkerryException, InterruptedException {
-    ChunkCoding coding = new ChunkCoding(context, task);
+    ErasureCodingTask coding = new ErasureCodingTask(context, task);
     calls.code(coding.write().toBuilder().setGroup(group).build());
     return new Step(Result.CODED, coding.bytes(), Duration.ZERO);
   }

@@ -16,16 +16,16 @@ import io.skerry.proto.types.ErrorCode;
 /// @param untilMillis when it ends if it is not completed
 public record BeginBackup(long nowMillis, Caller caller, long untilMillis) implements Command {
   /// Backups at one time. Each death of a chunk looks at all of them.
-  static final int BACKUPS_MAX = 100;
+  static final int MAX_BACKUPS = 100;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (state.scan(Backup.all(), BACKUPS_MAX).size() == BACKUPS_MAX) {
+    if (state.scan(Backup.all(), MAX_BACKUPS).size() == MAX_BACKUPS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
           "Data is held for "
-              + BACKUPS_MAX
+              + MAX_BACKUPS
               + " backups already; release some: skerry backup list, skerry backup release ID");
     }
     long id = state.next(Counter.Kind.BACKUP, 0);

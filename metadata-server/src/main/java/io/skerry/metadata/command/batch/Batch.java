@@ -2,11 +2,11 @@ package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.rules.feed.EntryChanges;
-import io.skerry.metadata.rules.feed.Feed;
+import io.skerry.metadata.rules.feed.DentryChanges;
+import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.ClusterMap;
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -18,20 +18,21 @@ import java.util.Set;
 /// what those before it have done.
 public final class Batch {
   private final Overlay pending;
-  private final Gate gate;
-  private final Feed feed = new Feed();
+  private final BatchAdmission gate;
+  private final FeedRecorder feed = new FeedRecorder();
   private List<Change> events = List.of();
 
   public Batch(StateReader applied) {
-    this(applied, Holds.NONE);
+    this(applied, OpenFileLeases.NONE);
   }
 
-  public Batch(StateReader applied, Holds holds) {
-    this(applied, holds, Optional.empty(), Gate.OPEN);
+  public Batch(StateReader applied, OpenFileLeases holds) {
+    this(applied, holds, Optional.empty(), BatchAdmission.OPEN);
   }
 
   /// @param map the applied nodes and placement groups, if the caller knows them
-  public Batch(StateReader applied, Holds holds, Optional<ClusterMap> map, Gate gate) {
+  public Batch(
+      StateReader applied, OpenFileLeases holds, Optional<ClusterMap> map, BatchAdmission gate) {
     this.pending = new Overlay(applied, holds, map);
     this.gate = gate;
   }
@@ -53,13 +54,13 @@ public final class Batch {
   public Optional<Outcome> tryExecute(Submission submission) {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
-      return new Requests(pending, gate, feed, submission.caller(), request.get())
+      return new RequestDeduplicator(pending, gate, feed, submission.caller(), request.get())
           .execute(submission.command());
     }
     Overlay own = new Overlay(pending);
-    Outcome outcome = Usage.apply(submission.command(), own, pending);
+    Outcome outcome = NamespaceUsage.apply(submission.command(), own, pending);
     if (outcome instanceof Outcome.Done) {
-      EntryChanges entries = EntryChanges.settle(own, pending);
+      DentryChanges entries = DentryChanges.settle(own, pending);
       if (!gate.admits(own)) {
         return Optional.empty();
       }

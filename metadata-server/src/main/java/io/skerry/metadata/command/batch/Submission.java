@@ -8,7 +8,10 @@ import java.util.Optional;
 ///
 /// @param request names it for exactly-once execution; empty for commands of the service itself
 public record Submission(
-    Caller caller, Optional<RequestKey> request, Command command, Optional<ForeseenName> foreseen) {
+    Caller caller,
+    Optional<RequestKey> request,
+    Command command,
+    Optional<SelfInvalidatedName> foreseen) {
   /// One whose sender has foreseen nothing.
   public Submission(Caller caller, Optional<RequestKey> request, Command command) {
     this(caller, request, command, Optional.empty());

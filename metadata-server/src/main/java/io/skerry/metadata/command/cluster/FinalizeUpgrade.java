@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 ///
 /// @param supported by the principal of each server, as the leader has heard; 0 if it has not
 public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) implements Command {
-  private static final int NAMED_MAX = 8;
+  private static final int MAX_NAMED = 8;
 
   public FinalizeUpgrade {
     supported = Collections.unmodifiableMap(new TreeMap<>(supported));
@@ -38,7 +38,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
     List<String> behind =
         servers(state)
             .filter(server -> supported.getOrDefault(server, 0) < newest)
-            .limit(NAMED_MAX)
+            .limit(MAX_NAMED)
             .toList();
     if (!behind.isEmpty()) {
       throw new RejectedException(

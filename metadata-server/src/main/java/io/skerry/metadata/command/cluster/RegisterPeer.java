@@ -4,8 +4,8 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rules.cluster.AccountName;
-import io.skerry.metadata.rules.cluster.Electorate;
 import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -25,7 +25,7 @@ public record RegisterPeer(
     String name, Node.Place place, String address, String joinAddress, boolean learner)
     implements Command {
   /// A leader sends everything to each of them.
-  static final int PEERS_MAX = 64;
+  static final int MAX_PEERS = 64;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -90,13 +90,13 @@ public record RegisterPeer(
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS, "Another node of the cluster has the name " + name);
     }
-    if (all.stream().filter(Peer::present).count() >= PEERS_MAX) {
+    if (all.stream().filter(Peer::present).count() >= MAX_PEERS) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "There are " + PEERS_MAX + " metadata servers already; remove one first");
+          "There are " + MAX_PEERS + " metadata servers already; remove one first");
     }
     if (!learner) {
-      Electorate.requireRoom(all);
+      VoterLiveness.requireRoom(all);
     }
   }
 }

@@ -2,9 +2,9 @@ package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.rules.cluster.Electorate;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -17,12 +17,12 @@ import io.skerry.proto.types.ErrorCode;
 /// the remaining ones answer.
 ///
 /// @param lost it is down and will not come back
-public record RemovePeer(Caller caller, String name, boolean lost, Electorate seen)
+public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness seen)
     implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Peer known = Electorate.require(state, name);
+    Peer known = VoterLiveness.require(state, name);
     if (!known.wanted()) {
       return Outcome.done();
     }

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.rules.cluster.Electorate;
 import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -13,12 +13,12 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Decides whether a metadata server votes or follows as a learner; the leaders of the groups then
 /// make it so. Nobody loses his vote whom the others could not do without.
-public record SetPeerVote(Caller caller, String name, boolean votes, Electorate seen)
+public record SetPeerVote(Caller caller, String name, boolean votes, VoterLiveness seen)
     implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Peer known = Electorate.require(state, name);
+    Peer known = VoterLiveness.require(state, name);
     if (!known.wanted()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "Metadata server " + name + " leaves the cluster");
@@ -27,7 +27,7 @@ public record SetPeerVote(Caller caller, String name, boolean votes, Electorate 
       return Outcome.done();
     }
     if (votes) {
-      Electorate.requireRoom(state.scan(Peer.all(), Integer.MAX_VALUE));
+      VoterLiveness.requireRoom(state.scan(Peer.all(), Integer.MAX_VALUE));
     } else {
       seen.requireWithout(state, name);
     }

@@ -6,9 +6,9 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.NewChunk;
-import io.skerry.metadata.rules.extent.ChunkIntake;
+import io.skerry.metadata.rules.extent.ChunkCommitter;
+import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.extent.Stretch;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -41,10 +41,10 @@ public record ReplaceExtents(
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
-    if (extents.isEmpty() || extents.size() > Stretch.EXTENTS_MAX) {
+    if (extents.isEmpty() || extents.size() > CompactionRange.MAX_EXTENTS) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          extents.size() + " extents are not 1 to " + Stretch.EXTENTS_MAX);
+          extents.size() + " extents are not 1 to " + CompactionRange.MAX_EXTENTS);
     }
     Inode file =
         state
@@ -58,7 +58,8 @@ public record ReplaceExtents(
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
     requireSameBytes(start, end);
-    new ChunkIntake(state, session, namespace, fileKey, bornNanos(state)).take(chunk, file.size());
+    new ChunkCommitter(state, session, namespace, fileKey, bornNanos(state))
+        .take(chunk, file.size());
     new FileContent(state, file, nowNanos).cut(start, end);
     state.put(new Extent(namespace, inode, start, chunk.chunk(), 0, chunk.length()));
     state.put(file.relaid());

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /// Makes several extents of one that is too long for a worker's memory. No byte moves. Outcome: 1,
 /// or 0 if somebody has changed it meanwhile.
-public record SplitExtent(Extent extent, int bytesMax) implements Command {
+public record SplitExtent(Extent extent, int maxBytes) implements Command {
   @Override
   public Outcome decide(Overlay state) {
     Optional<Inode> file =
@@ -17,7 +17,7 @@ public record SplitExtent(Extent extent, int bytesMax) implements Command {
     if (file.isEmpty() || state.get(extent.key()).filter(extent::equals).isEmpty()) {
       return Outcome.done(0L);
     }
-    for (int at = 0; at < extent.length(); at += bytesMax) {
+    for (int at = 0; at < extent.length(); at += maxBytes) {
       state.put(
           new Extent(
               extent.namespace(),
@@ -25,7 +25,7 @@ public record SplitExtent(Extent extent, int bytesMax) implements Command {
               extent.offset() + at,
               extent.chunk(),
               extent.chunkOffset() + at,
-              Math.min(bytesMax, extent.length() - at)));
+              Math.min(maxBytes, extent.length() - at)));
     }
     state.put(file.get().relaid());
     return Outcome.done(1L);

@@ -2,9 +2,9 @@ package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Outcome;
@@ -18,7 +18,7 @@ import java.util.Optional;
 ///
 /// @param memberships node ids of each stripe
 /// @param bound if present, each group is bound to the site of its node
-public record AddStripes(List<List<Integer>> memberships, Optional<BoundCoding> bound)
+public record AddStripes(List<List<Integer>> memberships, Optional<SiteErasureCoding> bound)
     implements Command {
   public AddStripes {
     memberships = memberships.stream().map(List::copyOf).toList();

@@ -1,18 +1,19 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 
 /// Gives a session chunk ids for the fragments of one chunk, each on another node. Outcome: chunks,
 /// with ids that follow each other.
-public record AllocateStripe(Caller caller, int namespace, Coding coding, ChunkDemand demand)
+public record AllocateStripe(
+    Caller caller, int namespace, ErasureScheme coding, AllocationRequest demand)
     implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

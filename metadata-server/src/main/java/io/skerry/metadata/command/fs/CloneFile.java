@@ -7,7 +7,7 @@ import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -36,7 +36,7 @@ public record CloneFile(
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
-    Inode original = Kinds.requireRegular(walk.resolveToRead(source));
+    Inode original = FileTypeChecks.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
     PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
     int namespace = target.namespace();

@@ -3,9 +3,9 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.path.WritePermission;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -35,10 +35,10 @@ public record CloneRange(
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
-    Inode original = Kinds.requireRegular(walk.resolveToRead(source));
+    Inode original = FileTypeChecks.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
-    Inode file = Kinds.requireRegular(walk.resolve(target));
-    new WriteRight(caller, target, session).require(state, file);
+    Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
+    new WritePermission(caller, target, session).require(state, file);
     requireRange(original, file);
     new FileContent(state, file, nowNanos).cut(targetOffset, targetOffset + length);
     new FileContent(state, original, nowNanos)
@@ -56,7 +56,7 @@ public record CloneRange(
           ErrorCode.INVALID_ARGUMENT,
           "The file has " + original.size() + " bytes, not " + length + " at " + offset);
     }
-    if (targetOffset < 0 || targetOffset > CommitFile.FILE_BYTES_MAX - length) {
+    if (targetOffset < 0 || targetOffset > CommitFile.MAX_FILE_BYTES - length) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
     if (original.id().equals(file.id()) && Math.abs(targetOffset - offset) < length) {

@@ -6,17 +6,17 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.chunk.NewChunk;
-import io.skerry.metadata.rules.extent.ChunkIntake;
+import io.skerry.metadata.rules.extent.ChunkCommitter;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
-import io.skerry.proto.types.SealedLayout;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,10 +41,10 @@ public record CommitFile(
     long ifVersion)
     implements NamespaceCommand {
   /// Size that no file exceeds: 1 EiB.
-  public static final long FILE_BYTES_MAX = 1L << 60;
+  public static final long MAX_FILE_BYTES = 1L << 60;
 
   /// Chunks that one commit may bring; each jump counts as one more.
-  public static final int CHUNKS_MAX = 2_048;
+  public static final int MAX_CHUNKS = 2_048;
 
   /// What the offsets of new chunks mean.
   public enum Where {
@@ -76,7 +76,7 @@ public record CommitFile(
             .get(Inode.key(namespace, inode))
             .filter(Inode::usable)
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    Kinds.requireRegular(file);
+    FileTypeChecks.requireRegular(file);
     requireWriter(state, file);
     if (ifVersion != 0 && ifVersion != file.version()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
@@ -88,7 +88,7 @@ public record CommitFile(
       content.cut(0, Long.MAX_VALUE);
     }
     Inode committed = committed(file, sorted);
-    ChunkIntake intake = new ChunkIntake(state, session, namespace, fileKey, nowNanos);
+    ChunkCommitter intake = new ChunkCommitter(state, session, namespace, fileKey, nowNanos);
     for (NewChunk chunk : chunks) {
       intake.take(chunk, committed.size());
     }
@@ -115,8 +115,8 @@ public record CommitFile(
   /// The extents of the new chunks by offset, if they make sense side by side.
   private List<Extent> sorted(Overlay state, Inode file, long base) throws RejectedException {
     long count = chunks.stream().mapToLong(chunk -> 1L + chunk.jumps().size()).sum();
-    if (count > CHUNKS_MAX) {
-      throw invalid(count + " chunks and jumps are more than " + CHUNKS_MAX);
+    if (count > MAX_CHUNKS) {
+      throw invalid(count + " chunks and jumps are more than " + MAX_CHUNKS);
     }
     if (!chunks.isEmpty() && fileKey != file.fileKey()) {
       throw invalid("File key " + fileKey + " is not the key of the file");
@@ -126,7 +126,7 @@ public record CommitFile(
     }
     List<Extent> extents = new ArrayList<>();
     for (NewChunk chunk : chunks) {
-      if (chunk.length() < 1 || chunk.length() > SealedLayout.CHUNK_BYTES_MAX) {
+      if (chunk.length() < 1 || chunk.length() > BlockLayout.MAX_CHUNK_BYTES) {
         throw invalid("Chunk of " + chunk.length() + " bytes");
       }
       extents.addAll(chunk.extents(namespace, inode));
@@ -146,7 +146,7 @@ public record CommitFile(
       if (extent.offset() < end) {
         throw invalid("Chunks overlap at offset " + extent.offset());
       }
-      if (extent.offset() > FILE_BYTES_MAX - base - extent.length()) {
+      if (extent.offset() > MAX_FILE_BYTES - base - extent.length()) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
       end = extent.end();

@@ -3,10 +3,10 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -21,10 +21,10 @@ import java.util.List;
 public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<FileTarget> sources)
     implements NamespaceCommand {
   /// Files that one command appends.
-  public static final int SOURCES_MAX = 1_000;
+  public static final int MAX_SOURCES = 1_000;
 
   /// Directories on the ways to all of them; everybody waits while they are walked.
-  private static final int STEPS_MAX = 100 * SOURCES_MAX;
+  private static final int MAX_STEPS = 100 * MAX_SOURCES;
 
   public Concatenate {
     sources = List.copyOf(sources);
@@ -32,22 +32,22 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    if (sources.isEmpty() || sources.size() > SOURCES_MAX) {
+    if (sources.isEmpty() || sources.size() > MAX_SOURCES) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "1 to " + SOURCES_MAX + " files are appended at once");
+          ErrorCode.INVALID_ARGUMENT, "1 to " + MAX_SOURCES + " files are appended at once");
     }
     PathWalk walk = new PathWalk(state, caller);
-    Inode file = Kinds.requireRegular(walk.resolve(target));
+    Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
     Permissions.require(state, caller, file, Permissions.WRITE);
     long end = file.size();
     int extents = 0;
     for (FileTarget source : sources) {
-      if (walk.steps() > STEPS_MAX) {
+      if (walk.steps() > MAX_STEPS) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT, "The files lie too deep for so many; append fewer at once");
       }
       Inode moved = take(state, walk, source, file);
-      if (moved.size() > CommitFile.FILE_BYTES_MAX - end) {
+      if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
       extents += new FileContent(state, moved, nowNanos).move(file, end, extents);
@@ -70,7 +70,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     }
     PathWalk.Place place = walk.place(source, ErrorCode.INVALID_ARGUMENT);
     Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
-    Inode moved = Kinds.requireRegular(walk.inode(entry));
+    Inode moved = FileTypeChecks.requireRegular(walk.inode(entry));
     if (moved.id().equals(file.id())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "A file cannot be appended to itself");
@@ -81,7 +81,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     }
     Permissions.require(state, caller, moved, Permissions.READ);
     Permissions.requireRemovable(state, caller, place.directory(), moved);
-    new Entries(state, nowNanos).remove(entry, moved);
+    new Dentries(state, nowNanos).remove(entry, moved);
     return moved;
   }
 }

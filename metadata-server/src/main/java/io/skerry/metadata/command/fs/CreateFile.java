@@ -4,8 +4,8 @@ import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.Inodes;
@@ -32,7 +32,7 @@ public record CreateFile(long nowNanos, Caller caller, FileTarget target, Mode m
   /// Nothing yet.
   ///
   /// @param wrappedKey a new file key, wrapped by the namespace key
-  public record Empty(WrappedKey wrappedKey, ChunkDemand demand) implements Start {}
+  public record Empty(WrappedKey wrappedKey, AllocationRequest demand) implements Start {}
 
   /// Chunks that have been written under a key of the session ({@link AllocateChunks}).
   ///

@@ -5,7 +5,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.inode.Trash;
-import io.skerry.metadata.rules.inode.TreeInspection;
+import io.skerry.metadata.rules.inode.TreeDeleteCheck;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -32,7 +32,7 @@ public record DeleteTree(
     Caller caller,
     FileTarget target,
     boolean forGood,
-    Optional<TreeInspection> inspected)
+    Optional<TreeDeleteCheck> inspected)
     implements NamespaceCommand {
   /// One of a tree that nobody has looked at.
   public DeleteTree(long nowNanos, Caller caller, FileTarget target, boolean forGood) {
@@ -48,7 +48,7 @@ public record DeleteTree(
   public Outcome decide(Overlay state) throws RejectedException {
     Top top = top(state);
     if (guarded(top.inode())) {
-      TreeInspection known = TreeInspection.of(state, top.inode(), inspected);
+      TreeDeleteCheck known = TreeDeleteCheck.of(state, top.inode(), inspected);
       if (inspected.isPresent()) {
         known = known.with(justChanged(state, top.inode()));
       }
@@ -73,7 +73,7 @@ public record DeleteTree(
       if (!guarded(top)) {
         return Optional.empty();
       }
-      TreeInspection next = TreeInspection.of(state, top, inspected).step(state, caller);
+      TreeDeleteCheck next = TreeDeleteCheck.of(state, top, inspected).step(state, caller);
       boolean finished = next.finished(state);
       return finished && inspected.isEmpty()
           ? Optional.empty()
@@ -84,7 +84,7 @@ public record DeleteTree(
   }
 
   /// What a step has come to.
-  public record Prepared(TreeInspection inspected, boolean finished) {}
+  public record Prepared(TreeDeleteCheck inspected, boolean finished) {}
 
   private record Top(Dentry entry, Inode inode) {}
 
@@ -105,10 +105,11 @@ public record DeleteTree(
   }
 
   /// Directories of the tree that earlier commands of this batch have changed or moved.
-  private List<TreeInspection.Stop> justChanged(Overlay state, Inode top) throws RejectedException {
+  private List<TreeDeleteCheck.Stop> justChanged(Overlay state, Inode top)
+      throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
     Set<RowKey<?>> named = state.uncommitted(Table.DENTRY);
-    List<TreeInspection.Stop> stops = new ArrayList<>();
+    List<TreeDeleteCheck.Stop> stops = new ArrayList<>();
     for (RowKey<?> key : state.uncommitted(Table.INODE)) {
       if (state.get(key).orElse(null) instanceof Inode inode
           && inode.namespace() == top.namespace()
@@ -118,7 +119,7 @@ public record DeleteTree(
         Name name = new Name(inode.extras().name());
         boolean moved =
             named.contains(Dentry.key(top.namespace(), new InodeId(inode.parent()), name));
-        stops.add(new TreeInspection.Stop(inode.id(), Optional.empty(), moved));
+        stops.add(new TreeDeleteCheck.Stop(inode.id(), Optional.empty(), moved));
       }
     }
     return stops;

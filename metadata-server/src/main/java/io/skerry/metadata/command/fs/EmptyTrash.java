@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
-import io.skerry.metadata.rules.inode.TrashRights;
+import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long> numbers)
     implements NamespaceCommand {
   /// Things that one command may name.
-  public static final int NUMBERS_MAX = 1_000;
+  public static final int MAX_NUMBERS = 1_000;
 
   public EmptyTrash {
     numbers = List.copyOf(numbers);
@@ -29,15 +29,15 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    if (numbers.size() > NUMBERS_MAX) {
+    if (numbers.size() > MAX_NUMBERS) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, numbers.size() + " things are more than " + NUMBERS_MAX);
+          ErrorCode.INVALID_ARGUMENT, numbers.size() + " things are more than " + MAX_NUMBERS);
     }
-    TrashRights rights = new TrashRights(state, caller, namespace);
-    Map<Long, Trashed> going = new TreeMap<>();
+    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
+    Map<Long, TrashedInode> going = new TreeMap<>();
     for (long number : numbers) {
       state
-          .get(Trashed.key(namespace, number))
+          .get(TrashedInode.key(namespace, number))
           .filter(row -> removable(state, rights, row))
           .ifPresent(row -> going.put(number, row));
     }
@@ -46,7 +46,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
     return Outcome.done((long) going.size());
   }
 
-  private boolean removable(Overlay state, TrashRights rights, Trashed row) {
+  private boolean removable(Overlay state, TrashPermissions rights, TrashedInode row) {
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     int all = Permissions.WRITE | Permissions.EXECUTE;
     // Only who has removed a tree is known to have the rights on all of it (ADR 0081).

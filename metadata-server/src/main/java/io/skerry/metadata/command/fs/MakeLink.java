@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -16,7 +16,7 @@ import io.skerry.proto.types.FileType;
 public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTarget target)
     implements NamespaceCommand {
   /// Names that a file may have, as in ext4.
-  public static final int LINKS_MAX = 65_000;
+  public static final int MAX_LINKS = 65_000;
 
   private static final int SETGID_PROGRAM = Permissions.SETGID | 010;
 
@@ -40,12 +40,12 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     if (file.links() == 0) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "The file has lost its last name already");
     }
-    if (file.links() >= LINKS_MAX) {
+    if (file.links() >= MAX_LINKS) {
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
     }
     Inode linked = file.withLinks(file.links() + 1).touched(nowNanos);
     state.put(linked);
-    new Entries(state, nowNanos).add(place.directory(), place.name(), linked);
+    new Dentries(state, nowNanos).add(place.directory(), place.name(), linked);
     return Outcome.done(linked.id().value());
   }
 

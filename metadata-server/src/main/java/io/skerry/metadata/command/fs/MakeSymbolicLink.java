@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, String linkTarget)
     implements NamespaceCommand {
   /// Bytes of a target, as of any path.
-  public static final int TARGET_BYTES_MAX = 4_096;
+  public static final int MAX_TARGET_BYTES = 4_096;
 
   private static final Mode MODE = Mode.of(0777);
 
@@ -26,7 +26,7 @@ public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, 
     if (length == 0 || linkTarget.indexOf('\0') >= 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The target of the link is no path");
     }
-    if (length > TARGET_BYTES_MAX) {
+    if (length > MAX_TARGET_BYTES) {
       throw new RejectedException(ErrorCode.NAME_TOO_LONG, "The target of the link is too long");
     }
     PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);

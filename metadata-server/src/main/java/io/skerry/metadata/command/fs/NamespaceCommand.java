@@ -30,7 +30,7 @@ public sealed interface NamespaceCommand extends Command
         SetAttributes,
         SetDirectoryQuota,
         SetExtendedAttribute,
-        TakeLock,
+        AcquireLock,
         Truncate,
         Unlink {
   /// The namespace that it happens in. Most find it by their target.
@@ -55,7 +55,7 @@ public sealed interface NamespaceCommand extends Command
       case SetAttributes it -> it.target().namespace();
       case SetDirectoryQuota it -> it.directory().namespace();
       case SetExtendedAttribute it -> it.target().namespace();
-      case TakeLock it -> it.target().namespace();
+      case AcquireLock it -> it.target().namespace();
       case Truncate it -> it.target().namespace();
       case Unlink it -> it.target().namespace();
       case ReleaseAllocations it -> it.namespace();

@@ -3,14 +3,14 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.path.WritePermission;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -24,12 +24,16 @@ import java.util.List;
 ///
 /// @param wrappedKey used if the file has no key yet, or one that was destroyed or that others know
 public record OpenForWrite(
-    long nowNanos, Caller caller, FileTarget target, WrappedKey wrappedKey, ChunkDemand demand)
+    long nowNanos,
+    Caller caller,
+    FileTarget target,
+    WrappedKey wrappedKey,
+    AllocationRequest demand)
     implements NamespaceCommand {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
-    new WriteRight(caller, target, demand.session()).require(state, file);
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
+    new WritePermission(caller, target, demand.session()).require(state, file);
     ChunkAllocation allocation = new ChunkAllocation(state, caller);
     boolean counted = !Permissions.ownerOrSuperuser(caller, file);
     if (counted) {

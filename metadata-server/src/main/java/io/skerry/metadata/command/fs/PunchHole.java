@@ -3,9 +3,9 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.path.WritePermission;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -38,11 +38,11 @@ public record PunchHole(
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "No hole of " + length + " bytes at " + offset);
     }
-    if (extend && length > CommitFile.FILE_BYTES_MAX - offset) {
+    if (extend && length > CommitFile.MAX_FILE_BYTES - offset) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
-    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
-    new WriteRight(caller, target, session).require(state, file);
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
+    new WritePermission(caller, target, session).require(state, file);
     long size = extend ? Math.max(file.size(), offset + length) : file.size();
     if (length == 0 && size == file.size()) {
       return Outcome.done(file.id().value(), file.version());

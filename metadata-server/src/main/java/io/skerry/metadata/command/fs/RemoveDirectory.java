@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -23,7 +23,7 @@ public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
     Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode child = walk.inode(entry);
     Permissions.requireRemovable(state, caller, place.directory(), child);
-    Kinds.requireDirectory(child);
+    FileTypeChecks.requireDirectory(child);
     if (child.children() > 0) {
       throw new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);
     }

@@ -2,10 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -119,7 +119,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
 
   private static void requireReplaceable(Inode moved, Inode replaced) throws RejectedException {
     if (moved.directory()) {
-      Kinds.requireDirectory(replaced);
+      FileTypeChecks.requireDirectory(replaced);
     } else if (replaced.directory()) {
       throw new RejectedException(ErrorCode.IS_A_DIRECTORY);
     }
@@ -131,13 +131,13 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
       Dentry entry = pair.to().entry().orElseThrow();
       replaced = new Trash(state, nowNanos).remove(caller, entry, pair.other().get());
     }
-    new Entries(state, nowNanos).remove(pair.from().entry().orElseThrow(), pair.moved());
+    new Dentries(state, nowNanos).remove(pair.from().entry().orElseThrow(), pair.moved());
     settle(state, pair.moved(), pair.to());
     return replaced;
   }
 
   private void exchange(Overlay state, Pair pair) {
-    Entries entries = new Entries(state, nowNanos);
+    Dentries entries = new Dentries(state, nowNanos);
     Inode other = pair.other().orElseThrow();
     entries.remove(pair.from().entry().orElseThrow(), pair.moved());
     entries.remove(pair.to().entry().orElseThrow(), other);
@@ -146,7 +146,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
   }
 
   private void settle(Overlay state, Inode inode, PathWalk.Place place) {
-    new Entries(state, nowNanos).add(place.directory(), place.name(), inode);
+    new Dentries(state, nowNanos).add(place.directory(), place.name(), inode);
     // Its row may have changed since it was found: a directory that is moved between its children.
     Inode now = state.get(inode.key()).map(Inode.class::cast).orElseThrow().touched(nowNanos);
     boolean elsewhere = now.parent() != place.directory().id().value();

@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Trashed;
-import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.Trash;
-import io.skerry.metadata.rules.inode.TrashRights;
+import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -26,10 +26,10 @@ public record RestoreTrash(
     implements NamespaceCommand {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    TrashRights rights = new TrashRights(state, caller, namespace);
-    Trashed row =
+    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
+    TrashedInode row =
         state
-            .get(Trashed.key(namespace, number))
+            .get(TrashedInode.key(namespace, number))
             .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, gone()));
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     if (!rights.decides(row, inode)) {
@@ -50,11 +50,11 @@ public record RestoreTrash(
     }
     state.delete(row.key());
     state.put(named);
-    new Entries(state, nowNanos).add(directory, place.name(), named);
+    new Dentries(state, nowNanos).add(directory, place.name(), named);
     return Outcome.done(inode.id().value());
   }
 
-  private PathWalk.Place place(TrashRights rights, PathWalk walk, Trashed row)
+  private PathWalk.Place place(TrashPermissions rights, PathWalk walk, TrashedInode row)
       throws RejectedException {
     if (target.isPresent()) {
       if (target.get().namespace() != namespace) {
@@ -62,7 +62,7 @@ public record RestoreTrash(
       }
       return walk.place(target.get(), ErrorCode.ALREADY_EXISTS);
     }
-    if (rights.way(row).filter(TrashRights.Way::inPlace).isEmpty()) {
+    if (rights.way(row).filter(TrashPermissions.Way::inPlace).isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_FOUND,
           "The directory of \""

@@ -5,12 +5,12 @@ import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.rules.quota.QuotaTrees;
-import io.skerry.metadata.rules.quota.RecountWalk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -30,7 +30,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
     if (limits.bytes() < 0 || limits.inodes() < 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota is not negative");
     }
-    Inode inode = Kinds.requireDirectory(new PathWalk(state, caller).resolve(directory));
+    Inode inode = FileTypeChecks.requireDirectory(new PathWalk(state, caller).resolve(directory));
     if (inode.id().equals(InodeId.ROOT)) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
@@ -50,7 +50,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
 
   private static void count(Overlay state, Inode top) throws RejectedException {
     long quota = top.id().value();
-    RecountWalk walk = new RecountWalk(state, quota, QuotaTrees.COUNTED_MAX);
+    QuotaScanWalk walk = new QuotaScanWalk(state, quota, QuotaTrees.MAX_COUNTED);
     if (walk.count(top, quota)) {
       if (walk.namesElsewhere()) {
         throw new RejectedException(
@@ -58,7 +58,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       }
       return;
     }
-    if (RecountWalk.scannedDirectory(state, top.namespace()) != 0) {
+    if (QuotaScanWalk.scannedDirectory(state, top.namespace()) != 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           "Another large directory of this namespace is being counted for its quota; try later");

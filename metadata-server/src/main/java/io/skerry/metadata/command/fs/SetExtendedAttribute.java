@@ -27,10 +27,10 @@ public record SetExtendedAttribute(
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     ExtendedAttributes.requireName(name);
-    if (value.length > ExtendedAttributes.VALUE_BYTES_MAX) {
+    if (value.length > ExtendedAttributes.MAX_VALUE_BYTES) {
       throw new RejectedException(
           ErrorCode.TOO_BIG,
-          "A value has at most " + ExtendedAttributes.VALUE_BYTES_MAX + " bytes");
+          "A value has at most " + ExtendedAttributes.MAX_VALUE_BYTES + " bytes");
     }
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
@@ -46,11 +46,11 @@ public record SetExtendedAttribute(
         inode.extras().attributeBytes()
             - before.map(ExtendedAttributes::bytes).orElse(0L)
             + ExtendedAttributes.bytes(row);
-    if (bytes > ExtendedAttributes.TOTAL_BYTES_MAX) {
+    if (bytes > ExtendedAttributes.MAX_TOTAL_BYTES) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
           "All attributes of a file have at most "
-              + ExtendedAttributes.TOTAL_BYTES_MAX
+              + ExtendedAttributes.MAX_TOTAL_BYTES
               + " bytes together");
     }
     state.put(row);

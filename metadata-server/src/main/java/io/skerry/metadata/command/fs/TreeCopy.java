@@ -24,7 +24,7 @@ import java.util.Optional;
 /// One tree that {@link CloneTree} makes after another, directory by directory.
 final class TreeCopy {
   /// Files, directories and extents that one command may copy; others wait for it meanwhile.
-  static final int COPIED_MAX = 2_000;
+  static final int MAX_COPIED = 2_000;
 
   private final Overlay state;
   private final CloneTree order;
@@ -60,7 +60,7 @@ final class TreeCopy {
   }
 
   private List<Dentry> entries(Inode directory) throws RejectedException {
-    int left = COPIED_MAX - copied;
+    int left = MAX_COPIED - copied;
     List<Dentry> entries =
         state.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
     if (entries.size() > left) {
@@ -161,7 +161,7 @@ final class TreeCopy {
 
   private void spend(int rows) throws RejectedException {
     copied += rows;
-    if (copied > COPIED_MAX) {
+    if (copied > MAX_COPIED) {
       throw tooMuch();
     }
   }
@@ -170,7 +170,7 @@ final class TreeCopy {
     return new RejectedException(
         ErrorCode.FILE_TOO_LARGE,
         "More than "
-            + COPIED_MAX
+            + MAX_COPIED
             + " files, directories and extents would be copied at once; clone what is in it one by"
             + " one");
   }

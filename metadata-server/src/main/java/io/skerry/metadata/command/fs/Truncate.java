@@ -3,9 +3,9 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.Kinds;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
-import io.skerry.metadata.rules.path.WriteRight;
+import io.skerry.metadata.rules.path.WritePermission;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -25,11 +25,11 @@ public record Truncate(long nowNanos, Caller caller, FileTarget target, long siz
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    if (size < 0 || size > CommitFile.FILE_BYTES_MAX) {
+    if (size < 0 || size > CommitFile.MAX_FILE_BYTES) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
-    Inode file = Kinds.requireRegular(new PathWalk(state, caller).resolve(target));
-    new WriteRight(caller, target, session).require(state, file);
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
+    new WritePermission(caller, target, session).require(state, file);
     Inode truncated = file.withOwnership(Permissions.afterWrite(caller, file.ownership()));
     if (size < file.size()) {
       new FileContent(state, file, nowNanos).cut(size, Long.MAX_VALUE);

@@ -3,9 +3,9 @@ package io.skerry.metadata.command.gc;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
-import io.skerry.metadata.rules.quota.TrashRoom;
+import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -16,10 +16,10 @@ import java.util.Optional;
 /// enough, oldest first. Outcome: 1 if more may be due, otherwise 0.
 ///
 /// @param beforeNanos what was removed earlier than this goes
-/// @param rowsMax things that go at most
+/// @param maxRows things that go at most
 /// @param witness number of something whose time is over, or 0: what came before it is older still,
 ///   and goes though a clock that was ahead has dated it in the future
-public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int rowsMax, long witness)
+public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int maxRows, long witness)
     implements Command {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -27,43 +27,43 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
   private static final int ROWS = 500;
 
   /// Numbers of things that have left the trash in front of the oldest, after which it is noted.
-  private static final long HOLES_MAX = 10_000;
+  private static final long MAX_HOLES = 10_000;
 
   /// By dates alone.
-  public ExpireTrash(long nowNanos, int namespace, long beforeNanos, int rowsMax) {
-    this(nowNanos, namespace, beforeNanos, rowsMax, 0);
+  public ExpireTrash(long nowNanos, int namespace, long beforeNanos, int maxRows) {
+    this(nowNanos, namespace, beforeNanos, maxRows, 0);
   }
 
   /// What has been in the trash of a namespace for longest.
-  public static Optional<Trashed> oldest(StateReader state, int namespace) {
-    if (TrashRoom.isTrashEmpty(state, namespace)) {
+  public static Optional<TrashedInode> oldest(StateReader state, int namespace) {
+    if (TrashEviction.isTrashEmpty(state, namespace)) {
       return Optional.empty();
     }
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
-    return state.scan(Trashed.after(namespace, gone), 1).stream().findFirst();
+    return state.scan(TrashedInode.after(namespace, gone), 1).stream().findFirst();
   }
 
   /// The next step for a namespace, if one is due.
   public static Optional<ExpireTrash> due(StateReader state, Namespace namespace, long nowNanos) {
-    if (TrashRoom.isTrashEmpty(state, namespace.id())) {
+    if (TrashEviction.isTrashEmpty(state, namespace.id())) {
       return Optional.empty();
     }
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace.id());
     long before = nowNanos - namespace.trashSeconds() * NANOS_PER_SECOND;
-    List<Trashed> oldest = state.scan(Trashed.after(namespace.id(), gone), 1);
+    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace.id(), gone), 1);
     long witness =
         oldest.stream()
             .filter(row -> row.removedNanos() > nowNanos)
             .flatMap(row -> firstOfThePast(state, row, nowNanos).stream())
             .filter(row -> row.removedNanos() < before)
-            .mapToLong(Trashed::number)
+            .mapToLong(TrashedInode::number)
             .findFirst()
             .orElse(0);
     boolean due =
         oldest.isEmpty()
             || witness > 0
             || oldest.get(0).removedNanos() < before
-            || oldest.get(0).number() - gone > HOLES_MAX;
+            || oldest.get(0).number() - gone > MAX_HOLES;
     return due
         ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ROWS, witness))
         : Optional.empty();
@@ -71,14 +71,15 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
 
   /// What follows the things from this one on that are dated in the future, by halving. If a clock
   /// was ahead several times, it may be what follows a later run of them.
-  private static Optional<Trashed> firstOfThePast(StateReader state, Trashed ahead, long nowNanos) {
-    Optional<Trashed> past = Optional.empty();
+  private static Optional<TrashedInode> firstOfThePast(
+      StateReader state, TrashedInode ahead, long nowNanos) {
+    Optional<TrashedInode> past = Optional.empty();
     long low = ahead.number();
     long high = last(state, Counter.Kind.TRASH, ahead.namespace());
     while (low < high) {
       long middle = low + (high - low) / 2;
-      Optional<Trashed> found =
-          state.scan(Trashed.after(ahead.namespace(), middle), 1).stream().findFirst();
+      Optional<TrashedInode> found =
+          state.scan(TrashedInode.after(ahead.namespace(), middle), 1).stream().findFirst();
       if (found.isPresent() && found.get().removedNanos() > nowNanos) {
         low = found.get().number();
       } else {
@@ -92,16 +93,19 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
   @Override
   public Outcome decide(Overlay state) {
     boolean enough =
-        state.get(Namespace.key(namespace)).filter(row -> TrashRoom.lacking(state, row)).isEmpty();
+        state
+            .get(Namespace.key(namespace))
+            .filter(row -> TrashEviction.lacking(state, row))
+            .isEmpty();
     long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
     Trash trash = new Trash(state, nowNanos);
-    List<Trashed> oldest = state.scan(Trashed.after(namespace, gone), rowsMax);
-    boolean all = oldest.size() < rowsMax;
+    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace, gone), maxRows);
+    boolean all = oldest.size() < maxRows;
     boolean emptied = all && oldest.stream().allMatch(this::over);
-    if (TrashRoom.noted(state, namespace) && (enough || emptied)) {
-      TrashRoom.forget(state, namespace);
+    if (TrashEviction.noted(state, namespace) && (enough || emptied)) {
+      TrashEviction.forget(state, namespace);
     }
-    for (Trashed row : oldest) {
+    for (TrashedInode row : oldest) {
       if (!over(row)) {
         return went(state, gone, row.number() - 1, 0);
       }
@@ -112,7 +116,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ro
     return went(state, gone, through, all ? 0 : 1);
   }
 
-  private boolean over(Trashed row) {
+  private boolean over(TrashedInode row) {
     return row.removedNanos() < beforeNanos
         || (row.removedNanos() > nowNanos && row.number() < witness);
   }

@@ -2,11 +2,11 @@ package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.extent.FileContent;
-import io.skerry.metadata.rules.inode.Entries;
+import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -21,12 +21,12 @@ import java.util.Optional;
 /// more may remain, otherwise 0.
 ///
 /// @param start where to begin, so that no step walks over the traces of all before it
-public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Command {
-  private static final int ROWS_MIN = 16;
+public record PurgeStep(long nowNanos, int maxRows, Start start) implements Command {
+  private static final int MIN_ROWS = 16;
   private static final int PAGE = 64;
 
   /// Inodes that somebody has open, passed over in one step; who starts it passes over more.
-  private static final int HELD_MAX = 64;
+  private static final int MAX_HELD = 64;
 
   /// Rows that change with an extent: itself, its chunk, garbage, debts, key.
   private static final int ROWS_OF_EXTENT = 4;
@@ -44,16 +44,16 @@ public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Comm
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
-    int budget = Math.max(rowsMax, ROWS_MIN);
+    int budget = Math.max(maxRows, MIN_ROWS);
     int held = 0;
-    RowRange<Detached> rest = Detached.from(start.sequence());
+    RowRange<DetachedInode> rest = DetachedInode.from(start.sequence());
     while (true) {
-      List<Detached> page = state.scan(rest, PAGE);
+      List<DetachedInode> page = state.scan(rest, PAGE);
       if (page.isEmpty()) {
         return Outcome.done(0L);
       }
-      for (Detached detached : page) {
-        if (state.size() >= budget || held > HELD_MAX) {
+      for (DetachedInode detached : page) {
+        if (state.size() >= budget || held > MAX_HELD) {
           return Outcome.done(1L);
         }
         if (state.holds().held(detached.namespace(), detached.inode())) {
@@ -69,7 +69,7 @@ public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Comm
   /// Some of one inode's rows; when none is left the inode and its row go.
   ///
   /// @return whether none is left
-  private boolean purge(Overlay state, Detached detached, int budget) {
+  private boolean purge(Overlay state, DetachedInode detached, int budget) {
     Optional<Inode> inode = state.get(Inode.key(detached.namespace(), detached.inode()));
     boolean done = inode.isEmpty() || purge(state, detached, inode.get(), budget);
     if (done) {
@@ -79,7 +79,7 @@ public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Comm
     return done;
   }
 
-  private boolean purge(Overlay state, Detached detached, Inode inode, int budget) {
+  private boolean purge(Overlay state, DetachedInode detached, Inode inode, int budget) {
     return switch (inode.type()) {
       case REGULAR ->
           new FileContent(state, new Inodes(state, nowNanos).forgetKey(inode), nowNanos)
@@ -89,7 +89,7 @@ public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Comm
     };
   }
 
-  private RowRange<Dentry> first(Detached detached, Inode directory) {
+  private RowRange<Dentry> first(DetachedInode detached, Inode directory) {
     return start
         .entry()
         .filter(name -> detached.sequence() == start.sequence())
@@ -102,7 +102,7 @@ public record PurgeStep(long nowNanos, int rowsMax, Start start) implements Comm
     int limit = Math.max(1, budget / ROWS_OF_ENTRY);
     int rows = state.size();
     PathWalk walk = new PathWalk(state, Caller.SERVICE);
-    Entries entries = new Entries(state, nowNanos);
+    Dentries entries = new Dentries(state, nowNanos);
     Inodes inodes = new Inodes(state, nowNanos);
     long left = directory.children();
     List<Dentry> names = state.scan(from, limit);

@@ -11,12 +11,12 @@ import java.time.Duration;
 /// What several commands do with access tokens.
 public final class AccessTokens {
   /// No certificate that a token is exchanged for lives longer.
-  public static final Duration CERTIFICATE_LIFE_MAX = Duration.ofHours(1);
+  public static final Duration MAX_CERTIFICATE_LIFE = Duration.ofHours(1);
 
   /// Clocks of servers differ, and certificates end by the whole second.
-  private static final Duration REMEMBERED = CERTIFICATE_LIFE_MAX.plusMinutes(10);
+  private static final Duration REMEMBERED = MAX_CERTIFICATE_LIFE.plusMinutes(10);
 
-  private static final int SWEPT_MAX = 100;
+  private static final int MAX_SWEPT = 100;
 
   private AccessTokens() {}
 
@@ -30,7 +30,7 @@ public final class AccessTokens {
   /// Takes a token back, and forgets those whose certificates have ended long ago.
   static void revoke(Overlay state, AccessToken token, long nowMillis) {
     state.delete(token.key());
-    for (RevokedToken old : state.scan(RevokedToken.all(), SWEPT_MAX)) {
+    for (RevokedToken old : state.scan(RevokedToken.all(), MAX_SWEPT)) {
       if (old.atMillis() + REMEMBERED.toMillis() > nowMillis) {
         break;
       }

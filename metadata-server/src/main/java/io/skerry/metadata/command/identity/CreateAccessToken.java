@@ -13,10 +13,10 @@ import io.skerry.proto.types.ErrorCode;
 /// anybody's. Clears away those of the user that have ended.
 public record CreateAccessToken(Caller caller, String user, AccessToken token) implements Command {
   /// Of a user at one time. A job that does not give its token back holds it for a week.
-  static final int TOKENS_MAX = 4_000;
+  static final int MAX_TOKENS = 4_000;
 
   private static final int HASH_LENGTH = 64;
-  private static final int NOTE_LENGTH_MAX = 200;
+  private static final int MAX_NOTE_LENGTH = 200;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -26,21 +26,21 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
       throw new RejectedException(ErrorCode.NOT_FOUND, "No user " + user);
     }
     if (token.hash().length() != HASH_LENGTH
-        || token.note().length() > NOTE_LENGTH_MAX
+        || token.note().length() > MAX_NOTE_LENGTH
         || !token.alive(token.createdAtMillis())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "An access token has a life and a note of at most " + NOTE_LENGTH_MAX + " characters");
+          "An access token has a life and a note of at most " + MAX_NOTE_LENGTH + " characters");
     }
     int alive = 0;
-    for (AccessToken other : state.scan(AccessToken.of(token.uid(), ""), 2 * TOKENS_MAX)) {
+    for (AccessToken other : state.scan(AccessToken.of(token.uid(), ""), 2 * MAX_TOKENS)) {
       if (other.alive(token.createdAtMillis())) {
         alive++;
       } else {
         state.delete(other.key());
       }
     }
-    if (alive >= TOKENS_MAX) {
+    if (alive >= MAX_TOKENS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
           user

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RegisterNode;
-import io.skerry.metadata.command.cluster.RevokeNewcomer;
+import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Token;
@@ -66,7 +66,7 @@ public record CreateToken(
         state.scan(Token.all(), Integer.MAX_VALUE).stream()
             .filter(token -> token.name().equals(name) && token.role() != role)
             .toList();
-    if (!RevokeNewcomer.among(state, others).isEmpty()) {
+    if (!RevokeUnregisteredNode.among(state, others).isEmpty()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
           "%s has a token for another role; choose another name, or: skerry node revoke %s"

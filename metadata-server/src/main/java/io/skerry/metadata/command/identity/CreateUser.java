@@ -31,8 +31,8 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
           "Group " + name + " exists; a user has a group of the same name");
     }
     List<Integer> supplementary = SetUserGroups.numbers(state, groups);
-    int newUid = Ids.uid(state, uid);
-    int gid = Ids.gidLike(state, newUid);
+    int newUid = PosixIds.uid(state, uid);
+    int gid = PosixIds.gidLike(state, newUid);
     state.put(new User(name, newUid, gid, supplementary));
     state.put(new UserGroup(name, gid));
     return Outcome.done((long) newUid, (long) gid);

@@ -21,7 +21,7 @@ public record CreateUserGroup(Caller caller, String name, int gid) implements Co
     if (state.get(UserGroup.key(name)).isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Group " + name + " exists");
     }
-    int newGid = Ids.gid(state, gid);
+    int newGid = PosixIds.gid(state, gid);
     state.put(new UserGroup(name, newGid));
     return Outcome.done((long) newGid);
   }

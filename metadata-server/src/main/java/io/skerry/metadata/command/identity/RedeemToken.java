@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.cluster.RevokeNewcomer;
+import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) implements Command {
   /// Rows looked at for expired tokens on the way. They are those behind the redeemed one; hashes
   /// are even, so every row is looked at sooner or later.
-  private static final int SWEPT_MAX = 100;
+  private static final int MAX_SWEPT = 100;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -32,14 +32,15 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
       return Outcome.done();
     }
     state.put(token.get().usedBy(new Token.Use(applicant, nowMillis)));
-    sweep(state, state.scan(Token.all().after(token.get().key()), SWEPT_MAX));
+    sweep(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
     return Outcome.done();
   }
 
   private void sweep(Overlay state, List<Token> tokens) {
     // Nothing else says that a server which has never reported has a certificate.
     List<Token> kept =
-        RevokeNewcomer.among(state, tokens.stream().filter(it -> it.use().isPresent()).toList());
+        RevokeUnregisteredNode.among(
+            state, tokens.stream().filter(it -> it.use().isPresent()).toList());
     for (Token other : tokens) {
       if (other.expiresAtMillis() <= nowMillis && !kept.contains(other)) {
         state.delete(other.key());

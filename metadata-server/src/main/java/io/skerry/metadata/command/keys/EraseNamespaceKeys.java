@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
@@ -26,8 +26,8 @@ public record EraseNamespaceKeys(Caller caller, String name, String confirmation
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "Erasing " + name + " must be confirmed by its name");
     }
-    for (FormerKey key : state.scan(FormerKey.of(namespace.id()), Integer.MAX_VALUE)) {
-      state.put(new FormerKey(key.namespace(), key.version(), new byte[0]));
+    for (RetiredKey key : state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE)) {
+      state.put(new RetiredKey(key.namespace(), key.version(), new byte[0]));
     }
     state.put(namespace.withKey(new byte[0], namespace.keyVersion()));
     MapVersions.bump(state);

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.keys;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.state.Outcome;
@@ -42,12 +42,12 @@ public record RewrapFileKeys(
   /// The next step. None if all is done, or if the group has not heard of the present key: until
   /// then it takes file keys under the former one.
   ///
-  /// @param keysMax that are looked at
+  /// @param maxKeys that are looked at
   /// @param anew wraps a key by the present one; empty if nobody can open it any more
   public static Optional<RewrapFileKeys> next(
       StateReader state,
       Namespace namespace,
-      int keysMax,
+      int maxKeys,
       Function<FileKey, Optional<byte[]>> anew) {
     int id = namespace.id();
     int version = namespace.keyVersion();
@@ -56,7 +56,7 @@ public record RewrapFileKeys(
       return Optional.empty();
     }
     long through = count(state, Counter.Kind.KEYS_REWRAPPED, id);
-    List<FileKey> page = state.scan(FileKey.of(id).after(FileKey.key(id, through)), keysMax);
+    List<FileKey> page = state.scan(FileKey.of(id).after(FileKey.key(id, through)), maxKeys);
     List<Anew> keys = new ArrayList<>();
     for (FileKey key : page) {
       if (key.wrapped().version() < version) {
@@ -64,7 +64,7 @@ public record RewrapFileKeys(
       }
     }
     long last = page.isEmpty() ? through : page.get(page.size() - 1).id();
-    return Optional.of(new RewrapFileKeys(id, version, last, page.size() < keysMax, keys));
+    return Optional.of(new RewrapFileKeys(id, version, last, page.size() < maxKeys, keys));
   }
 
   private static long count(StateReader state, Counter.Kind kind, int namespace) {
@@ -101,7 +101,7 @@ public record RewrapFileKeys(
   /// Those versions.
   public static List<Integer> lackedKeys(StateReader root, StateReader data, Namespace namespace) {
     return IntStream.range(FileKeys.oldestKeyVersion(data, namespace.id()), namespace.keyVersion())
-        .filter(version -> root.get(FormerKey.key(namespace.id(), version)).isEmpty())
+        .filter(version -> root.get(RetiredKey.key(namespace.id(), version)).isEmpty())
         .boxed()
         .toList();
   }

@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.FormerKey;
-import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
@@ -23,7 +23,7 @@ import java.util.TreeMap;
 ///
 /// @param to the new master key
 /// @param secrets all that group 0 has
-public record RotateMasterKey(Caller caller, MasterKeyUse to, List<Rewrapped> secrets)
+public record RotateMasterKey(Caller caller, ActiveMasterKey to, List<Rewrapped> secrets)
     implements Command {
   /// The same secret under the old and the new key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
@@ -51,9 +51,9 @@ public record RotateMasterKey(Caller caller, MasterKeyUse to, List<Rewrapped> se
         state.put(row.withKey(after(anew, row.wrappedKey()), row.keyVersion()));
       }
     }
-    for (FormerKey row : state.scan(FormerKey.all(), Integer.MAX_VALUE)) {
+    for (RetiredKey row : state.scan(RetiredKey.all(), Integer.MAX_VALUE)) {
       if (!row.destroyed()) {
-        state.put(new FormerKey(row.namespace(), row.version(), after(anew, row.wrapped())));
+        state.put(new RetiredKey(row.namespace(), row.version(), after(anew, row.wrapped())));
       }
     }
     state.put(to);

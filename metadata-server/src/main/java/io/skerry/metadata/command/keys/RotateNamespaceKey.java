@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
@@ -20,7 +20,7 @@ import io.skerry.proto.types.ErrorCode;
 /// @param fresh the new key, wrapped by the master key
 public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) implements Command {
   /// Whoever rotates faster than file keys are wrapped anew has to wait.
-  static final int FORMER_MAX = 8;
+  static final int MAX_FORMER = 8;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -28,16 +28,16 @@ public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) i
     MasterKeys.require(state, fresh);
     Namespace namespace = Namespaces.named(state, name);
     long former =
-        state.scan(FormerKey.of(namespace.id()), Integer.MAX_VALUE).stream()
+        state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE).stream()
             .filter(key -> !key.destroyed())
             .count();
-    if (former >= FORMER_MAX) {
+    if (former >= MAX_FORMER) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           "File keys are still under " + former + " former versions; wait for: skerry key list");
     }
     int version = namespace.keyVersion();
-    state.put(new FormerKey(namespace.id(), version, namespace.wrappedKey()));
+    state.put(new RetiredKey(namespace.id(), version, namespace.wrappedKey()));
     state.put(namespace.withKey(fresh.bytes(), version + 1));
     MapVersions.bump(state);
     return Outcome.done((long) namespace.id());

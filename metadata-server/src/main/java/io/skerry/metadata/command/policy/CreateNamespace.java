@@ -8,19 +8,19 @@ import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.cluster.AccountName;
-import io.skerry.metadata.rules.cluster.Electorate;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.Optional;
 
 /// Creates a namespace. Outcome: its id. Zero fields of mode and policy take the defaults.
@@ -37,12 +37,12 @@ public record CreateNamespace(
     int mode,
     Namespace.Policy policy,
     WrappedKey wrappedKey,
-    Optional<Electorate> founders)
+    Optional<VoterLiveness> founders)
     implements Command {
   private static final int MODE_DEFAULT = 0755;
-  public static final int COPIES_DEFAULT = 3;
-  static final int MIN_COPIES_DEFAULT = 2;
-  static final int COPIES_MAX = 9;
+  public static final int REPLICAS_DEFAULT = 3;
+  static final int MIN_REPLICAS_DEFAULT = 2;
+  static final int MAX_REPLICAS = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
   private static final int INLINE_BYTES_DEFAULT = 4 << 10;
 
@@ -73,7 +73,7 @@ public record CreateNamespace(
         founders.isPresent()
             ? MetadataGroups.found(state, founders.get())
             : 1 + (id - 1) % cluster.dataGroups();
-    int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MODE_MAX;
+    int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
     state.put(new Namespace(id, name, uid, gid, bits, dataGroup, complete, wrappedKey.bytes(), 1));
     MapVersions.bump(state);
     return Outcome.done((long) id);
@@ -97,23 +97,23 @@ public record CreateNamespace(
 
   /// The policy with defaults for zeros, if it can be kept.
   private Namespace.Policy complete() throws RejectedException {
-    SiteCopies sites = policy.sites();
-    int copies = copies();
-    int minCopies =
-        policy.minCopies() == 0 ? Math.min(MIN_COPIES_DEFAULT, copies) : policy.minCopies();
+    SiteReplicas sites = policy.sites();
+    int replicas = replicas();
+    int minReplicas =
+        policy.minReplicas() == 0 ? Math.min(MIN_REPLICAS_DEFAULT, replicas) : policy.minReplicas();
     int blockBytes =
-        policy.blockBytes() == 0 ? SealedLayout.BLOCK_BYTES_DEFAULT : policy.blockBytes();
+        policy.blockBytes() == 0 ? BlockLayout.BLOCK_BYTES_DEFAULT : policy.blockBytes();
     int chunkBytes = policy.chunkBytes() == 0 ? CHUNK_BYTES_DEFAULT : policy.chunkBytes();
-    if (copies < 1 || copies > COPIES_MAX || minCopies < 1 || minCopies > copies) {
-      throw invalid("copies are 1 to " + COPIES_MAX + ", and a write waits for 1 to all of them");
+    if (replicas < 1 || replicas > MAX_REPLICAS || minReplicas < 1 || minReplicas > replicas) {
+      throw invalid("copies are 1 to " + MAX_REPLICAS + ", and a write waits for 1 to all of them");
     }
-    if (blockBytes < SealedLayout.BLOCK_BYTES_MIN
-        || blockBytes > SealedLayout.BLOCK_BYTES_MAX
+    if (blockBytes < BlockLayout.MIN_BLOCK_BYTES
+        || blockBytes > BlockLayout.MAX_BLOCK_BYTES
         || Integer.bitCount(blockBytes) != 1) {
       throw invalid("a block has a power of two from 4 KiB to 1 MiB");
     }
     if (chunkBytes < blockBytes
-        || chunkBytes > SealedLayout.CHUNK_BYTES_MAX
+        || chunkBytes > BlockLayout.MAX_CHUNK_BYTES
         || chunkBytes % blockBytes != 0) {
       throw invalid("a chunk has whole blocks and at most 64 MiB");
     }
@@ -123,8 +123,8 @@ public record CreateNamespace(
             ? usualInline
             : UpdateNamespace.validInlineThreshold(policy.inlineBytes());
     return new Namespace.Policy(
-        copies,
-        minCopies,
+        replicas,
+        minReplicas,
         blockBytes,
         chunkBytes,
         inline,
@@ -133,13 +133,13 @@ public record CreateNamespace(
         sites);
   }
 
-  private int copies() throws RejectedException {
+  private int replicas() throws RejectedException {
     if (policy.sites().anywhere()) {
-      return policy.copies() == 0 ? COPIES_DEFAULT : policy.copies();
+      return policy.replicas() == 0 ? REPLICAS_DEFAULT : policy.replicas();
     }
-    int bound = policy.sites().ofCopies().size();
-    if (policy.copies() != 0 && policy.copies() != bound) {
-      throw invalid("its sites have " + bound + " copies together, not " + policy.copies());
+    int bound = policy.sites().ofReplicas().size();
+    if (policy.replicas() != 0 && policy.replicas() != bound) {
+      throw invalid("its sites have " + bound + " copies together, not " + policy.replicas());
     }
     return bound;
   }

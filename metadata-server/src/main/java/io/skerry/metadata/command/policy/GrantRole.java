@@ -25,15 +25,15 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   public static final String GROUP = "group:";
 
   /// They are a part of the namespace's row, which every server keeps in memory.
-  private static final int GRANTS_MAX = 256;
+  private static final int MAX_GRANTS = 256;
 
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Namespace namespace = Namespaces.named(state, name);
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
     Roles changed = changed(state, namespace);
-    if (changed.users().size() + changed.groups().size() > GRANTS_MAX) {
-      throw invalid("At most " + GRANTS_MAX + " have roles in a namespace; grant them to groups");
+    if (changed.users().size() + changed.groups().size() > MAX_GRANTS) {
+      throw invalid("At most " + MAX_GRANTS + " have roles in a namespace; grant them to groups");
     }
     return Namespaces.change(state, namespace.withRoles(changed));
   }
@@ -69,7 +69,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
     return new RejectedException(ErrorCode.NOT_FOUND, "No " + grantee.replace(':', ' '));
   }
 
-  private static RejectedException invalid(String why) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, why);
+  private static RejectedException invalid(String reason) {
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
   }
 }

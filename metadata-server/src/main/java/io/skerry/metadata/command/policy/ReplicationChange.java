@@ -1,15 +1,15 @@
 package io.skerry.metadata.command.policy;
 
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class ReplicationChange {
     for (Namespace namespace : namespaces) {
       updated.add(patched(namespace));
     }
-    Optional<SiteCopies> sites = update.sites();
+    Optional<SiteReplicas> sites = update.sites();
     if (sites.isPresent()
         && namespaces.stream().anyMatch(it -> !it.policy().sites().equals(sites.get()))) {
       moveTo(sites.get());
@@ -48,7 +48,7 @@ final class ReplicationChange {
 
   private Namespace patched(Namespace namespace) throws RejectedException {
     Namespace.Policy policy = namespace.policy();
-    SiteCopies sites = update.sites().orElse(policy.sites());
+    SiteReplicas sites = update.sites().orElse(policy.sites());
     if (sites.anywhere() != policy.sites().anywhere()) {
       throw invalid(
           ("Namespace %s has sites=%s, and a site constraint cannot be added or removed; copy the"
@@ -56,16 +56,16 @@ final class ReplicationChange {
               .formatted(namespace.name(), policy.sites()));
     }
     int replicas = replicas(namespace, sites);
-    boolean raised = sites.anywhere() && replicas > policy.copies();
+    boolean raised = sites.anywhere() && replicas > policy.replicas();
     int defaultQuorum =
-        Math.max(policy.minCopies(), raised ? CreateNamespace.MIN_COPIES_DEFAULT : 1);
+        Math.max(policy.minReplicas(), raised ? CreateNamespace.MIN_REPLICAS_DEFAULT : 1);
     int quorum = update.minReplicas().orElse(defaultQuorum);
     if (quorum < 1 || quorum > replicas) {
       throw invalid(
           "A write cannot wait for %d of %d replicas; adjust min-replicas"
               .formatted(quorum, replicas));
     }
-    if (raised || quorum > policy.minCopies()) {
+    if (raised || quorum > policy.minReplicas()) {
       requireRunningNodes(raised ? replicas : quorum);
     }
     return sites.anywhere()
@@ -73,11 +73,11 @@ final class ReplicationChange {
         : namespace.withSites(sites, quorum);
   }
 
-  private int replicas(Namespace namespace, SiteCopies sites) throws RejectedException {
-    int implied = sites.anywhere() ? namespace.policy().copies() : sites.ofCopies().size();
+  private int replicas(Namespace namespace, SiteReplicas sites) throws RejectedException {
+    int implied = sites.anywhere() ? namespace.policy().replicas() : sites.ofReplicas().size();
     int replicas = update.replicas().orElse(implied);
-    if (replicas < 1 || replicas > CreateNamespace.COPIES_MAX) {
-      throw invalid("The replica count must be 1 to " + CreateNamespace.COPIES_MAX);
+    if (replicas < 1 || replicas > CreateNamespace.MAX_REPLICAS) {
+      throw invalid("The replica count must be 1 to " + CreateNamespace.MAX_REPLICAS);
     }
     if (!sites.anywhere() && replicas != implied) {
       throw invalid(
@@ -102,13 +102,13 @@ final class ReplicationChange {
   }
 
   private void growGroups(int replicas) throws RejectedException {
-    int lowest = namespaces.stream().mapToInt(it -> it.policy().copies()).min().orElseThrow();
+    int lowest = namespaces.stream().mapToInt(it -> it.policy().replicas()).min().orElseThrow();
     // A chunk may be in a group larger than its policy asks for (see Placement), so every group
     // between the old and the new count must grow.
     IntPredicate grows = count -> count >= lowest && count < replicas;
     List<Namespace> affected =
-        SiteRules.boundTo(state, SiteCopies.ANYWHERE).stream()
-            .filter(it -> grows.test(it.policy().copies()))
+        SiteRules.boundTo(state, SiteReplicas.ANYWHERE).stream()
+            .filter(it -> grows.test(it.policy().replicas()))
             .toList();
     if (!namespaces.containsAll(affected)) {
       throw invalid(
@@ -116,14 +116,14 @@ final class ReplicationChange {
               + names(affected));
     }
     for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
-      if (!group.striped() && group.sites().anywhere() && grows.test(group.copies())) {
+      if (!group.striped() && group.sites().anywhere() && grows.test(group.replicas())) {
         state.put(group.withReplicas(replicas));
       }
     }
   }
 
-  private void moveTo(SiteCopies sites) throws RejectedException {
-    SiteCopies before = namespaces.getFirst().policy().sites();
+  private void moveTo(SiteReplicas sites) throws RejectedException {
+    SiteReplicas before = namespaces.getFirst().policy().sites();
     List<Namespace> affected = SiteRules.boundTo(state, before);
     if (!affected.containsAll(namespaces) || !namespaces.containsAll(affected)) {
       throw invalid(
@@ -137,20 +137,22 @@ final class ReplicationChange {
     moveGroups(before, sites);
   }
 
-  private void moveGroups(SiteCopies before, SiteCopies sites) throws RejectedException {
+  private void moveGroups(SiteReplicas before, SiteReplicas sites) throws RejectedException {
     List<PlacementGroup> groups =
         state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
             .filter(group -> group.sitesOfContents().equals(before))
             .toList();
-    for (BoundCoding old :
+    for (SiteErasureCoding old :
         groups.stream().flatMap(group -> group.bound().stream()).distinct().toList()) {
-      SiteRules.requireNodes(state, new BoundCoding(old.coding(), sites).shares(), "fragment");
+      SiteRules.requireNodes(
+          state, new SiteErasureCoding(old.coding(), sites).shares(), "fragment");
     }
     groups.stream()
         .filter(group -> !group.striped())
         .forEach(group -> state.put(group.movedTo(sites)));
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
-      BoundCoding next = new BoundCoding(stripe.getFirst().bound().orElseThrow().coding(), sites);
+      SiteErasureCoding next =
+          new SiteErasureCoding(stripe.getFirst().bound().orElseThrow().coding(), sites);
       Stripes.movedTo(stripe, next, node -> SiteRules.siteOf(state, node)).forEach(state::put);
     }
   }

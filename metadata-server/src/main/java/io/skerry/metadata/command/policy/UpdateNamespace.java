@@ -5,17 +5,17 @@ import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Namespace.CodingRule;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.rules.cluster.Electorate;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
@@ -30,15 +30,15 @@ import java.util.Optional;
 ///   placement groups
 /// @param liveness the metadata servers that are running; used only to validate voters
 public record UpdateNamespace(
-    Caller caller, List<String> names, NamespaceUpdate update, Electorate liveness)
+    Caller caller, List<String> names, NamespaceUpdate update, VoterLiveness liveness)
     implements Command {
-  static final long TRASH_SECONDS_MAX = 10L * 365 * 86_400;
+  static final long MAX_TRASH_SECONDS = 10L * 365 * 86_400;
 
   /// Larger inline files would delay other entries in the Raft log.
-  private static final int INLINE_BYTES_MAX = 64 << 10;
+  private static final int MAX_INLINE_BYTES = 64 << 10;
 
   /// A smaller group cannot survive the loss of a voter.
-  private static final int VOTERS_MIN = 3;
+  private static final int MIN_VOTERS = 3;
 
   public UpdateNamespace {
     names = names.stream().distinct().toList();
@@ -76,7 +76,7 @@ public record UpdateNamespace(
       throw invalid("A quota must not be negative");
     }
     long trash = update.trash().map(Duration::toSeconds).orElse(namespace.trashSeconds());
-    if (trash < 0 || trash > TRASH_SECONDS_MAX) {
+    if (trash < 0 || trash > MAX_TRASH_SECONDS) {
       throw invalid("The trash retention must be between zero and ten years");
     }
     Namespace.Policy policy = namespace.policy();
@@ -91,8 +91,8 @@ public record UpdateNamespace(
   }
 
   static int validInlineThreshold(int bytes) throws RejectedException {
-    if (bytes < 0 || bytes > INLINE_BYTES_MAX) {
-      throw invalid("inline-threshold must be 0 to " + INLINE_BYTES_MAX + " bytes");
+    if (bytes < 0 || bytes > MAX_INLINE_BYTES) {
+      throw invalid("inline-threshold must be 0 to " + MAX_INLINE_BYTES + " bytes");
     }
     return bytes;
   }
@@ -106,7 +106,8 @@ public record UpdateNamespace(
     if (age < 0) {
       throw invalid("erasure-coding-after must not be negative");
     }
-    Optional<Coding> scheme = update.erasureCoding().or(() -> current.map(CodingRule::coding));
+    Optional<ErasureScheme> scheme =
+        update.erasureCoding().or(() -> current.map(CodingRule::coding));
     if (scheme.isEmpty() && age != defaultAge) {
       throw invalid("erasure-coding-after requires erasure coding; also set erasure-coding=rs-K-M");
     }
@@ -116,7 +117,7 @@ public record UpdateNamespace(
     return scheme.map(it -> new CodingRule(it, age));
   }
 
-  private static void requireEncodable(Namespace.Policy policy, Coding scheme)
+  private static void requireEncodable(Namespace.Policy policy, ErasureScheme scheme)
       throws RejectedException {
     if (!scheme.suits(policy.chunkBytes(), policy.blockBytes())) {
       throw invalid(
@@ -126,7 +127,7 @@ public record UpdateNamespace(
                   policy.chunkBytes(),
                   policy.blockBytes(),
                   scheme,
-                  Coding.CHUNK_BYTES_MIN,
+                  ErasureScheme.MIN_CHUNK_BYTES,
                   scheme.data()));
     }
   }
@@ -136,13 +137,13 @@ public record UpdateNamespace(
       throws RejectedException {
     List<String> voters = servers.stream().distinct().sorted().toList();
     if (!voters.isEmpty()
-        && (voters.size() < VOTERS_MIN || voters.size() > Electorate.VOTERS_MAX)) {
+        && (voters.size() < MIN_VOTERS || voters.size() > VoterLiveness.MAX_VOTERS)) {
       throw invalid(
           "voters must name %d to %d different metadata servers"
-              .formatted(VOTERS_MIN, Electorate.VOTERS_MAX));
+              .formatted(MIN_VOTERS, VoterLiveness.MAX_VOTERS));
     }
     for (String voter : voters) {
-      if (!Electorate.require(state, voter).wanted() || !liveness.up().contains(voter)) {
+      if (!VoterLiveness.require(state, voter).wanted() || !liveness.up().contains(voter)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED, "Metadata server " + voter + " is down or being removed");
       }

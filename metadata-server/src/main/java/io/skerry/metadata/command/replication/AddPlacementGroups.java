@@ -12,7 +12,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
 ///
 /// @param memberships node ids of each
 /// @param sites that they are bound to
-public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sites)
+public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas sites)
     implements Command {
   public AddPlacementGroups {
     memberships = memberships.stream().map(List::copyOf).toList();
@@ -29,7 +29,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sit
 
   /// Of nodes at any sites.
   public AddPlacementGroups(List<List<Integer>> memberships) {
-    this(memberships, SiteCopies.ANYWHERE);
+    this(memberships, SiteReplicas.ANYWHERE);
   }
 
   @Override
@@ -56,9 +56,9 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteCopies sit
   /// Whether groups of this size were planned just before [UpdateNamespace] made them unnecessary.
   private boolean obsolete(Overlay state, int size) {
     List<Namespace> users = SiteRules.boundTo(state, sites);
-    return size < CreateNamespace.COPIES_DEFAULT
+    return size < CreateNamespace.REPLICAS_DEFAULT
         && !users.isEmpty()
-        && users.stream().allMatch(namespace -> namespace.policy().copies() > size);
+        && users.stream().allMatch(namespace -> namespace.policy().replicas() > size);
   }
 
   public static void requireStorageNodes(Overlay state, List<Integer> members)

@@ -41,7 +41,7 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
     Optional<PlacementGroup> known = state.get(PlacementGroup.key(next.id()));
     return known.isPresent()
         && known.get().epoch() + 1 == next.epoch()
-        && known.get().copies() == next.copies()
+        && known.get().replicas() == next.replicas()
         && known.get().stripe() == next.stripe()
         && known.get().sites().equals(next.sites())
         && known.get().bound().equals(next.bound())

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -38,10 +38,10 @@ public record ConfirmTasks(int node, List<ChunkId> deleted, List<ChunkReceipt> f
             && chunk.get().pg() == receipt.pg()
             && chunk.get().length() == receipt.length()
             && chunk.get().checksum() == receipt.checksum();
-    if (!same || state.get(Debt.key(node, receipt.pg(), receipt.chunk())).isEmpty()) {
+    if (!same || state.get(MissingReplica.key(node, receipt.pg(), receipt.chunk())).isEmpty()) {
       return false;
     }
-    state.delete(Debt.key(node, receipt.pg(), receipt.chunk()));
+    state.delete(MissingReplica.key(node, receipt.pg(), receipt.chunk()));
     return true;
   }
 }

@@ -2,15 +2,15 @@ package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Sweep;
-import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 /// serves them all. Outcome: 1 if more should be looked at now, otherwise 0.
 ///
 /// @param busy sweeps whose members have enough to fetch; nothing is added for them now
-public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
+public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     implements Command {
   /// Rows that one step changes at most, but for the sweeps themselves.
-  private static final int ROWS_MAX = 8_000;
+  private static final int MAX_ROWS = 8_000;
 
   private static final int BUSY_PARTS = 8;
 
@@ -77,14 +77,18 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
 
   /// Filling members whose nodes have so many copies to make, an eighth of them for that group.
   /// What nobody can send for one group must not keep the node from others.
-  public static List<RowKey<Sweep>> busy(StateReader state, int debtsMax) {
-    int ofGroup = Math.ceilDiv(debtsMax, BUSY_PARTS);
+  public static List<RowKey<Sweep>> busy(StateReader state, int maxMissingReplicas) {
+    int ofGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
     Map<Integer, Boolean> nodes = new TreeMap<>();
     List<RowKey<Sweep>> busy = new ArrayList<>();
     for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
       for (int node : group.in(State.FILLING)) {
-        if (nodes.computeIfAbsent(node, id -> state.scan(Debt.of(id), debtsMax).size() == debtsMax)
-            && state.scan(Debt.of(node, group.id()), ofGroup).size() == ofGroup) {
+        if (nodes.computeIfAbsent(
+                node,
+                id ->
+                    state.scan(MissingReplica.of(id), maxMissingReplicas).size()
+                        == maxMissingReplicas)
+            && state.scan(MissingReplica.of(node, group.id()), ofGroup).size() == ofGroup) {
           busy.add(Sweep.key(group.id(), node));
         }
       }
@@ -108,7 +112,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
     }
     ChunkId behind = jobs.getFirst().sweep().behind();
     jobs.removeIf(job -> job.sweep().behind().compareTo(behind) < 0); // they would skip chunks
-    List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(behind)), chunksMax);
+    List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(behind)), maxChunks);
     Map<Integer, List<Job>> byGroup = new TreeMap<>();
     jobs.forEach(
         job -> byGroup.computeIfAbsent(job.group().id(), any -> new ArrayList<>()).add(job));
@@ -116,7 +120,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
     boolean cut = false;
     ChunkId last = behind;
     for (Chunk chunk : chunks) {
-      if (state.size() - rows >= ROWS_MAX) {
+      if (state.size() - rows >= MAX_ROWS) {
         cut = true;
         break;
       }
@@ -125,7 +129,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
           .ifPresent(
               its -> its.replaceAll(job -> concerns(job, chunk) ? look(state, job, chunk) : job));
     }
-    boolean end = !cut && chunks.size() < chunksMax;
+    boolean end = !cut && chunks.size() < maxChunks;
     for (Job job : byGroup.values().stream().flatMap(List::stream).toList()) {
       if (end) {
         state.put(job.sweep().ended());
@@ -174,7 +178,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
     if (member.state() == State.FILLING) {
       return Urgency.COPIES_MISSING;
     }
-    return group.striped() || vouching(state, group).count() >= group.copies()
+    return group.striped() || vouching(state, group).count() >= group.replicas()
         ? Urgency.ROOM_TO_FREE
         : Urgency.HELD_UP;
   }
@@ -187,11 +191,11 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
 
   private Job look(Overlay state, Job job, Chunk chunk) {
     int node = job.sweep().node();
-    Debt debt = new Debt(node, chunk.pg(), chunk.id());
-    boolean owed = state.get(debt.key()).isPresent();
+    MissingReplica missingReplica = new MissingReplica(node, chunk.pg(), chunk.id());
+    boolean owed = state.get(missingReplica.key()).isPresent();
     if (job.state() == State.FILLING) {
       if (!owed) {
-        state.put(debt);
+        state.put(missingReplica);
       }
       // It may have been surplus before. Told to fetch, it is never told to delete from then on.
       GarbageRows.confirm(state, chunk.id(), node);
@@ -204,7 +208,7 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
       return job.with(job.sweep().withRest());
     }
     if (owed) {
-      state.delete(debt.key());
+      state.delete(missingReplica.key());
     }
     if (state.get(Garbage.key(chunk.id())).filter(row -> row.nodes().contains(node)).isPresent()) {
       return job; // told in an earlier pass: its time would never come if each put it off
@@ -222,19 +226,19 @@ public record SweepStep(long nowMillis, int chunksMax, List<RowKey<Sweep>> busy)
           .get(Chunk.key(chunk))
           .flatMap(Chunk::partOf)
           .flatMap(of -> state.get(Chunk.key(of)))
-          .filter(whole -> CodedChunks.whole(state, whole))
+          .filter(whole -> ErasureCodedChunks.whole(state, whole))
           .isPresent();
     }
     return vouching(state, group)
-            .filter(node -> state.get(Debt.key(node, group.id(), chunk)).isEmpty())
+            .filter(node -> state.get(MissingReplica.key(node, group.id(), chunk)).isEmpty())
             .count()
-        >= group.copies();
+        >= group.replicas();
   }
 
   private static Stream<Integer> vouching(StateReader state, PlacementGroup group) {
     return group.full().stream()
         .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
-        .filter(node -> !CodedChunks.mayLackChunks(state, group.id(), node));
+        .filter(node -> !ErasureCodedChunks.mayLackChunks(state, group.id(), node));
   }
 
   /// Nodes that are to delete the chunk: those that are told so already, and this one.

@@ -4,8 +4,8 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -20,7 +20,7 @@ import java.util.List;
 ///
 /// @param wrappedKeys new file keys, wrapped by the namespace key
 public record AllocateChunks(
-    Caller caller, int namespace, ChunkDemand demand, List<WrappedKey> wrappedKeys)
+    Caller caller, int namespace, AllocationRequest demand, List<WrappedKey> wrappedKeys)
     implements Command {
   public AllocateChunks {
     wrappedKeys = List.copyOf(wrappedKeys);

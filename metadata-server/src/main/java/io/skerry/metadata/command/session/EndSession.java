@@ -4,7 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.permission.Caller;
@@ -19,7 +19,7 @@ import java.util.Optional;
 /// outcomes go. Works in steps of at most 10,000 rows. Outcome: 1 if rows remain and the command
 /// must be submitted again, otherwise 0.
 public record EndSession(Caller caller, long session, long nowMillis) implements Command {
-  private static final int ROWS_MAX = 10_000;
+  private static final int MAX_ROWS = 10_000;
   private static final String ENDED = "";
 
   @Override
@@ -28,13 +28,13 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     if (row.isPresent() && !mayEnd(row.get())) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED, "The session belongs to someone else");
     }
-    int rows = endLocks(state) ? ROWS_MAX : endAllocations(state);
-    if (rows < ROWS_MAX) {
+    int rows = endLocks(state) ? MAX_ROWS : endAllocations(state);
+    if (rows < MAX_ROWS) {
       // Those below were dropped one by one, and looking for them would walk over all their traces.
       long first = row.map(Session::answeredBelow).orElse(0L);
-      rows += endOutcomes(state, first, ROWS_MAX - rows);
+      rows += endOutcomes(state, first, MAX_ROWS - rows);
     }
-    boolean remaining = rows >= ROWS_MAX;
+    boolean remaining = rows >= MAX_ROWS;
     if (row.isPresent()) {
       if (remaining) {
         // Nobody has this name: the session is over, and its row says that work is left.
@@ -57,8 +57,8 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   private boolean endLocks(Overlay state) {
     int rows = 0;
     int locks = 0;
-    for (LockHolding holding : state.scan(LockHolding.of(session), ROWS_MAX / 2)) {
-      if (rows + holding.locks() + 2 > ROWS_MAX) {
+    for (LockFence holding : state.scan(LockFence.of(session), MAX_ROWS / 2)) {
+      if (rows + holding.locks() + 2 > MAX_ROWS) {
         break;
       }
       state.delete(holding.key());
@@ -77,7 +77,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
 
   private int endAllocations(Overlay state) {
     int rows = 0;
-    for (Allocation allocation : state.scan(Allocation.of(session), ROWS_MAX / 2)) {
+    for (Allocation allocation : state.scan(Allocation.of(session), MAX_ROWS / 2)) {
       ReleaseAllocations.release(state, allocation, nowMillis);
       rows += 2;
     }

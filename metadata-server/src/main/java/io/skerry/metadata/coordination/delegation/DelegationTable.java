@@ -26,8 +26,8 @@ public final class DelegationTable {
   /// What somebody changes is not granted before it has been left alone for so long.
   static final Duration REST = Duration.ofSeconds(1);
 
-  static final int LEASES_MAX = 10_000;
-  static final int HELD_MAX = 250_000;
+  static final int MAX_LEASES = 10_000;
+  static final int MAX_HELD = 250_000;
 
   private static final int TERM_SHIFT = 32;
 
@@ -39,9 +39,9 @@ public final class DelegationTable {
   private final RecentChanges changes;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final Map<Long, Lease> bySession = new HashMap<>();
-  private final Grants grants;
-  private final Map<Subject, Integer> awaited = new HashMap<>();
-  private final Set<Wait> waits = new LinkedHashSet<>();
+  private final GrantIndex grants;
+  private final Map<DelegationKey, Integer> awaited = new HashMap<>();
+  private final Set<RecallWait> waits = new LinkedHashSet<>();
   private boolean open;
   private long epoch;
   private int unseenFlights;
@@ -54,7 +54,7 @@ public final class DelegationTable {
   /// @param outside runs what may take a moment
   /// @param heapBytes of the server
   public DelegationTable(LongSupplier nanoClock, Executor outside, long heapBytes) {
-    this.grants = new Grants(heapBytes);
+    this.grants = new GrantIndex(heapBytes);
     this.nanoClock = nanoClock;
     this.outside = outside;
     long now = nanoClock.getAsLong();
@@ -96,7 +96,7 @@ public final class DelegationTable {
   /// until then it may have been removed.
   ///
   /// @return its number; empty if there is none now
-  public synchronized OptionalLong begin(Client client) {
+  public synchronized OptionalLong begin(DelegationClient client) {
     long now = nanoClock.getAsLong();
     Lease earlier = bySession.get(client.session());
     if (earlier != null) {
@@ -105,11 +105,11 @@ public final class DelegationTable {
       }
       drop(earlier);
     }
-    if (leases.size() >= LEASES_MAX) {
+    if (leases.size() >= MAX_LEASES) {
       sweep();
     }
-    boolean ending = changes.inFlight(Subject.ofSession(client.session()));
-    if (!open || ending || leases.size() >= LEASES_MAX) {
+    boolean ending = changes.inFlight(DelegationKey.ofSession(client.session()));
+    if (!open || ending || leases.size() >= MAX_LEASES) {
       return OptionalLong.empty();
     }
     if (leases.isEmpty()) {
@@ -169,7 +169,7 @@ public final class DelegationTable {
       return;
     }
     for (long mark : marks) {
-      grants.release(lease, new Subject(lease.client.namespace(), mark), grant);
+      grants.release(lease, new DelegationKey(lease.client.namespace(), mark), grant);
     }
   }
 
@@ -193,7 +193,7 @@ public final class DelegationTable {
   /// @param readNanos a moment before the rows were read
   /// @return the number of the grant; empty if there is none
   public synchronized OptionalLong grant(
-      long number, String principal, Set<Subject> subjects, long readNanos) {
+      long number, String principal, Set<DelegationKey> subjects, long readNanos) {
     long now = nanoClock.getAsLong();
     Lease lease = leases.get(number);
     if (lease == null || !lease.client.principal().equals(principal) || lease.over(now)) {
@@ -203,7 +203,7 @@ public final class DelegationTable {
     boolean possible =
         open
             && unseenFlights == 0
-            && lease.held.size() + size <= HELD_MAX
+            && lease.held.size() + size <= MAX_HELD
             && grants.fit(size)
             && changes.atRest(subjects, readNanos, now)
             && subjects.stream().noneMatch(awaited::containsKey)
@@ -218,7 +218,7 @@ public final class DelegationTable {
   }
 
   /// Those that would keep a grant from being given, since they are changing.
-  public synchronized List<Subject> changing(Set<Subject> subjects, long readNanos) {
+  public synchronized List<DelegationKey> changing(Set<DelegationKey> subjects, long readNanos) {
     long now = nanoClock.getAsLong();
     return subjects.stream()
         .filter(one -> awaited.containsKey(one) || changes.busy(one, readNanos, now))
@@ -226,17 +226,17 @@ public final class DelegationTable {
   }
 
   /// The changes of one batch, from their execution until they are applied.
-  public synchronized Flight flight() {
+  public synchronized InFlightBatch flight() {
     changes.sweep(nanoClock.getAsLong());
-    return new Flight(this, epoch);
+    return new InFlightBatch(this, epoch);
   }
 
-  synchronized boolean admits(Flight flight, Overlay changed) {
+  synchronized boolean admits(InFlightBatch flight, Overlay changed) {
     if (flight.epoch != epoch) {
       return true; // it belongs to a term that is over
     }
     long now = nanoClock.getAsLong();
-    Set<Subject> removed = Subject.removedSessions(changed);
+    Set<DelegationKey> removed = DelegationKey.removedSessions(changed);
     if (leases.isEmpty() && quietUntilNanos - now <= 0) {
       if (!flight.unseen) {
         flight.unseen = true;
@@ -245,9 +245,9 @@ public final class DelegationTable {
       takeOff(flight, removed);
       return true; // nobody can hold anything
     }
-    Set<Subject> subjects = Subject.touched(changed);
-    Map<Lease, Set<Subject>> wanted = holders(subjects, flight, changed, now);
-    for (Subject session : removed) {
+    Set<DelegationKey> subjects = DelegationKey.touched(changed);
+    Map<Lease, Set<DelegationKey>> wanted = holders(subjects, flight, changed, now);
+    for (DelegationKey session : removed) {
       Optional.ofNullable(bySession.get(session.mark())).ifPresent(it -> wanted.put(it, Set.of()));
     }
     boolean quiet = quietUntilNanos - now > 0 && !(subjects.isEmpty() && removed.isEmpty());
@@ -256,18 +256,18 @@ public final class DelegationTable {
       takeOff(flight, removed);
       return true;
     }
-    flight.blocked = Optional.of(new Wait(subjects, wanted, quiet ? quietUntilNanos : now));
+    flight.blocked = Optional.of(new RecallWait(subjects, wanted, quiet ? quietUntilNanos : now));
     return false;
   }
 
-  private void takeOff(Flight flight, Set<Subject> subjects) {
+  private void takeOff(InFlightBatch flight, Set<DelegationKey> subjects) {
     subjects.forEach(subject -> flight.traces.add(changes.begins(subject)));
   }
 
-  private Map<Lease, Set<Subject>> holders(
-      Set<Subject> subjects, Flight flight, Overlay changed, long now) {
-    Map<Lease, Set<Subject>> holders = new HashMap<>();
-    for (Subject subject : subjects) {
+  private Map<Lease, Set<DelegationKey>> holders(
+      Set<DelegationKey> subjects, InFlightBatch flight, Overlay changed, long now) {
+    Map<Lease, Set<DelegationKey>> holders = new HashMap<>();
+    for (DelegationKey subject : subjects) {
       for (Lease lease : grants.holders(subject)) {
         if (!flight.foreseenBy(lease, subject, changed)) {
           holders.computeIfAbsent(lease, any -> new HashSet<>()).add(subject);
@@ -283,7 +283,7 @@ public final class DelegationTable {
     return holders;
   }
 
-  private void ask(Wait wait, Lease lease, Set<Subject> subjects) {
+  private void ask(RecallWait wait, Lease lease, Set<DelegationKey> subjects) {
     if (!leases.containsKey(lease.number)) {
       return; // it has ended since the command was executed
     }
@@ -291,13 +291,13 @@ public final class DelegationTable {
     lease.asked.put(number, new Lease.Recall(wait, subjects));
     wait.pending.add(lease);
     wait.endNanos = lease.endOr(wait.endNanos);
-    List<Long> marks = subjects.stream().map(Subject::mark).sorted().toList();
+    List<Long> marks = subjects.stream().map(DelegationKey::mark).sorted().toList();
     outside.execute(() -> lease.client.holder().recall(number, marks));
   }
 
   /// Asks the holders back and resumes the command when none is left, which may be at once. Until
   /// then nobody is granted what it waits for.
-  public synchronized void park(Wait wait, Runnable resume) {
+  public synchronized void park(RecallWait wait, Runnable resume) {
     wait.resume = Optional.of(resume);
     wait.subjects.forEach(subject -> awaited.merge(subject, 1, Integer::sum));
     waits.add(wait);
@@ -307,7 +307,7 @@ public final class DelegationTable {
   }
 
   /// Ends the leases that a command has waited for and that have run out.
-  public synchronized void expire(Wait wait) {
+  public synchronized void expire(RecallWait wait) {
     long now = nanoClock.getAsLong();
     List.copyOf(wait.pending).stream().filter(lease -> lease.over(now)).forEach(this::drop);
     finishIfAnswered(wait);
@@ -319,7 +319,7 @@ public final class DelegationTable {
     List.copyOf(leases.values()).stream().filter(lease -> lease.over(now)).forEach(this::drop);
   }
 
-  synchronized void applied(Flight flight) {
+  synchronized void applied(InFlightBatch flight) {
     if (flight.epoch != epoch) {
       return;
     }
@@ -343,23 +343,23 @@ public final class DelegationTable {
     asked.forEach(recall -> answered(recall.waiting(), lease));
   }
 
-  private void answered(Wait wait, Lease lease) {
+  private void answered(RecallWait wait, Lease lease) {
     wait.pending.remove(lease);
     finishIfAnswered(wait);
   }
 
-  private void finishIfAnswered(Wait wait) {
+  private void finishIfAnswered(RecallWait wait) {
     if (wait.pending.isEmpty() && wait.notBeforeNanos - nanoClock.getAsLong() <= 0) {
       finish(wait);
     }
   }
 
-  private void finish(Wait wait) {
+  private void finish(RecallWait wait) {
     if (!waits.remove(wait)) {
       return;
     }
     long now = nanoClock.getAsLong();
-    for (Subject subject : wait.subjects) {
+    for (DelegationKey subject : wait.subjects) {
       awaited.computeIfPresent(subject, (same, count) -> count == 1 ? null : count - 1);
       changes.givenBack(subject, now);
     }

@@ -7,11 +7,11 @@ import java.util.Set;
 /// One session's right to answer from memory, and what it has there. Guarded by the table.
 final class Lease {
   final long number;
-  final Client client;
+  final DelegationClient client;
   final Set<Lease> alone = Set.of(this);
 
   /// With the number of the last grant of each.
-  final Map<Subject, Long> held = new HashMap<>();
+  final Map<DelegationKey, Long> held = new HashMap<>();
 
   /// Recalls that are not answered yet, by their number.
   final Map<Long, Recall> asked = new HashMap<>();
@@ -20,9 +20,9 @@ final class Lease {
   long grants;
 
   /// What was asked back; without subjects: everything.
-  record Recall(Wait waiting, Set<Subject> subjects) {}
+  record Recall(RecallWait waiting, Set<DelegationKey> subjects) {}
 
-  Lease(long number, Client client, long endNanos) {
+  Lease(long number, DelegationClient client, long endNanos) {
     this.number = number;
     this.client = client;
     this.endNanos = endNanos;

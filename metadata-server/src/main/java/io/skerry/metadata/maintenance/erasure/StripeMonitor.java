@@ -1,13 +1,13 @@
 package io.skerry.metadata.maintenance.erasure;
 
-import io.skerry.metadata.command.erasure.DissolveStripes;
-import io.skerry.metadata.command.erasure.ReviewStripes;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.command.erasure.ReconcileStripes;
+import io.skerry.metadata.command.erasure.RemoveStripes;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.maintenance.repair.GroupSizes;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.maintenance.repair.PlacementGroupSizes;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.Stripes;
@@ -31,9 +31,9 @@ public final class StripeMonitor {
 
   private static final int REST_TIMES = 20;
 
-  private final Groups groups;
-  private final RootDirectory directory;
-  private final GroupSizes sizes;
+  private final LocalGroups groups;
+  private final RootGroupCache directory;
+  private final PlacementGroupSizes sizes;
 
   /// Index of the newest rows of group 0 in which all stripes were open and wanted.
   private long idleAtIndex = -1;
@@ -44,10 +44,10 @@ public final class StripeMonitor {
   private long beganNanos;
   private long nextNanos = System.nanoTime();
 
-  public StripeMonitor(Groups groups, RootDirectory directory) {
+  public StripeMonitor(LocalGroups groups, RootGroupCache directory) {
     this.groups = groups;
     this.directory = directory;
-    this.sizes = new GroupSizes(groups);
+    this.sizes = new PlacementGroupSizes(groups);
   }
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
@@ -55,12 +55,12 @@ public final class StripeMonitor {
       counting = List.of();
       return;
     }
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     if (rows.index() == idleAtIndex) {
       return;
     }
     if (!Stripes.reviewed(rows.placementGroups(), rows.namespaces()).isEmpty()) {
-      ServiceCommands.submit(groups.root(), new ReviewStripes());
+      ServiceCommands.submit(groups.root(), new ReconcileStripes());
     } else if (rows.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
       idleAtIndex = rows.index();
       counting = List.of();
@@ -69,10 +69,10 @@ public final class StripeMonitor {
     }
   }
 
-  private void count(RootRows rows)
+  private void count(RootGroupSnapshot rows)
       throws InterruptedException, ExecutionException, TimeoutException {
     if (counting.isEmpty()) {
-      counting = RepairFacts.of(groups.data(), facts -> closedEverywhere(rows, facts));
+      counting = RepairState.of(groups.data(), facts -> closedEverywhere(rows, facts));
       sizes.forget();
       beganNanos = System.nanoTime();
     }
@@ -81,17 +81,17 @@ public final class StripeMonitor {
       return;
     }
     List<List<PlacementGroup>> empty =
-        RepairFacts.of(groups.data(), facts -> empty(counting, bytes.get().keySet(), facts));
+        RepairState.of(groups.data(), facts -> empty(counting, bytes.get().keySet(), facts));
     counting = List.of();
     long now = System.nanoTime();
     nextNanos = now + Math.max(REST_NANOS, REST_TIMES * (now - beganNanos));
     if (!empty.isEmpty()) {
-      List<Long> done = ServiceCommands.submit(groups.root(), new DissolveStripes(empty)).ids();
+      List<Long> done = ServiceCommands.submit(groups.root(), new RemoveStripes(empty)).ids();
       LOG.atInfo().addKeyValue("stripes", done.size()).log("empty stripes dissolved");
     }
   }
 
-  static List<List<PlacementGroup>> closedEverywhere(RootRows rows, RepairFacts facts) {
+  static List<List<PlacementGroup>> closedEverywhere(RootGroupSnapshot rows, RepairState facts) {
     return Stripes.of(rows.placementGroups()).stream()
         .filter(stripe -> stripe.stream().allMatch(group -> group.closed() && facts.adopted(group)))
         .toList();
@@ -100,7 +100,7 @@ public final class StripeMonitor {
   /// @param facts of after the count, so that a chunk which became garbage meanwhile is seen as one
   ///   of the two
   static List<List<PlacementGroup>> empty(
-      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairFacts facts) {
+      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairState facts) {
     List<List<PlacementGroup>> chunkless = without(stripes, withChunks);
     return chunkless.isEmpty() ? chunkless : without(chunkless, facts.withGarbage());
   }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.gc.ExpireTrash;
-import io.skerry.metadata.group.ProvenClock;
 import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.group.TrustedClock;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rules.quota.TrashRoom;
+import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.StateReader;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,17 +26,17 @@ public final class TrashExpiry {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /// Steps of one run and namespace, so that others get their turn.
-  private static final int STEPS_MAX = 64;
+  private static final int MAX_STEPS = 64;
 
   /// Things that go to make room: it shows soon whether they were enough.
   private static final int THINGS_AT_FIRST = 64;
 
-  private static final int THINGS_MAX = 32_000;
+  private static final int MAX_THINGS = 32_000;
   private static final int THINGS_OF_STEP = 500;
 
   private final GroupReplica replica;
   private final InstantSource clock;
-  private final ProvenClock proven;
+  private final TrustedClock proven;
 
   /// What namespaces that lack room were like when they were last looked at.
   private final Map<Integer, Held> held = new HashMap<>();
@@ -52,7 +52,7 @@ public final class TrashExpiry {
   public TrashExpiry(GroupReplica replica, InstantSource clock) {
     this.replica = replica;
     this.clock = clock;
-    this.proven = new ProvenClock(clock, System::nanoTime);
+    this.proven = new TrustedClock(clock, System::nanoTime);
   }
 
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
@@ -63,7 +63,7 @@ public final class TrashExpiry {
     }
     boolean timeIsKnown = proven.now(replica.term()).isPresent();
     for (Namespace namespace : namespaces()) {
-      for (int step = 0; timeIsKnown && step < STEPS_MAX; step++) {
+      for (int step = 0; timeIsKnown && step < MAX_STEPS; step++) {
         Optional<ExpireTrash> due = due(namespace);
         if (due.isEmpty() || ServiceCommands.submit(replica, due.get()).ids().get(0) == 0) {
           break;
@@ -97,11 +97,11 @@ public final class TrashExpiry {
     long detached;
     try (View view = replica.appliedView()) {
       detached = counted(view, Counter.Kind.DETACHED, 0);
-      if (TrashRoom.lacking(view, namespace)) {
+      if (TrashEviction.lacking(view, namespace)) {
         left = unpurged(view, namespace.id()) ? 0 : thingsToGo(view, namespace.id());
       } else {
         held.remove(namespace.id());
-        if (TrashRoom.noted(view, namespace.id())) {
+        if (TrashEviction.noted(view, namespace.id())) {
           left = 1; // nothing goes, but that is forgotten
           before = 0;
         }
@@ -132,7 +132,7 @@ public final class TrashExpiry {
   private boolean unpurged(StateReader view, int namespace) {
     Round round = rounds.get(namespace);
     return round != null
-        && view.scan(Detached.from(round.after() + 1), THINGS_OF_STEP).stream()
+        && view.scan(DetachedInode.from(round.after() + 1), THINGS_OF_STEP).stream()
             .filter(row -> row.sequence() <= round.through() && row.namespace() == namespace)
             .anyMatch(row -> !replica.holds().held(namespace, row.inode()));
   }
@@ -142,8 +142,8 @@ public final class TrashExpiry {
     long bytes = counted(view, Counter.Kind.BYTES_LIVE, namespace);
     long inodes = counted(view, Counter.Kind.INODES_LIVE, namespace);
     boolean shrinks = bytes < last.bytes() || inodes < last.inodes();
-    boolean none = shrinks || TrashRoom.isTrashEmpty(view, namespace);
-    int things = none ? last.things() : Math.min(2 * last.things(), THINGS_MAX);
+    boolean none = shrinks || TrashEviction.isTrashEmpty(view, namespace);
+    int things = none ? last.things() : Math.min(2 * last.things(), MAX_THINGS);
     held.put(namespace, new Held(bytes, inodes, things));
     return none ? 0 : things;
   }

@@ -1,12 +1,12 @@
 package io.skerry.metadata.maintenance.rekey;
 
-import io.skerry.metadata.command.keys.DropFormerKeys;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.command.keys.DropRetiredKeys;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.KeyRing;
 import java.io.IOException;
@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
 public final class NamespaceKeys {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceKeys.class);
 
-  private final Groups groups;
-  private final RootDirectory directory;
+  private final LocalGroups groups;
+  private final RootGroupCache directory;
   private final KeyRing keys;
   private long followed = -1;
 
-  public NamespaceKeys(Groups groups, RootDirectory directory, KeyRing keys) {
+  public NamespaceKeys(LocalGroups groups, RootGroupCache directory, KeyRing keys) {
     this.groups = groups;
     this.directory = directory;
     this.keys = keys;
@@ -38,7 +38,7 @@ public final class NamespaceKeys {
   /// here, too.
   public void follow() throws IOException, GeneralSecurityException {
     keys.refresh();
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     if (rows.index() == followed) {
       return;
     }
@@ -60,10 +60,10 @@ public final class NamespaceKeys {
     if (!root.leading()) {
       return;
     }
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     for (Namespace namespace : rotating(rows)) {
-      if (KeyProgress.of(namespace, groups).done()) {
-        ServiceCommands.submit(root, new DropFormerKeys(namespace.id(), namespace.keyVersion()));
+      if (RewrapProgress.of(namespace, groups).done()) {
+        ServiceCommands.submit(root, new DropRetiredKeys(namespace.id(), namespace.keyVersion()));
         LOG.atInfo()
             .addKeyValue("namespace", namespace.name())
             .addKeyValue("version", namespace.keyVersion())
@@ -73,12 +73,12 @@ public final class NamespaceKeys {
   }
 
   /// Namespaces that still have a former key.
-  static List<Namespace> rotating(RootRows rows) {
+  static List<Namespace> rotating(RootGroupSnapshot rows) {
     List<Namespace> rotating = new ArrayList<>();
     for (Namespace namespace : rows.namespaces()) {
       if (rows.formerKeys().stream()
           .filter(key -> !key.destroyed())
-          .mapToInt(FormerKey::namespace)
+          .mapToInt(RetiredKey::namespace)
           .anyMatch(id -> id == namespace.id())) {
         rotating.add(namespace);
       }
@@ -87,12 +87,12 @@ public final class NamespaceKeys {
   }
 
   /// What is going on, a line each.
-  public static List<String> activities(RootRows rows, Groups groups) {
+  public static List<String> activities(RootGroupSnapshot rows, LocalGroups groups) {
     List<String> lines = new ArrayList<>();
     for (Namespace namespace : rotating(rows)) {
       lines.add(
           "/%s has a new key: %d %% of its file keys are wrapped anew"
-              .formatted(namespace.name(), KeyProgress.of(namespace, groups).percent()));
+              .formatted(namespace.name(), RewrapProgress.of(namespace, groups).percent()));
     }
     for (Namespace namespace : rows.namespaces()) {
       if (namespace.erased()) {

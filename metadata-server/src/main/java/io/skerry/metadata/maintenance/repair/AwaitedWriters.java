@@ -16,11 +16,11 @@ import java.util.TreeSet;
 public final class AwaitedWriters {
   private static final int PAGE = 4_096;
 
-  private final RepairFacts facts;
+  private final RepairState facts;
   private final Map<Integer, Set<String>> byGroup = new HashMap<>();
   private boolean read;
 
-  public AwaitedWriters(RepairFacts facts) {
+  public AwaitedWriters(RepairState facts) {
     this.facts = facts;
   }
 

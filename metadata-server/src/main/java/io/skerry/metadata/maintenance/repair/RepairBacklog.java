@@ -24,10 +24,10 @@ public final class RepairBacklog {
   private static final int ROWS = 64;
 
   /// Each incarnation has parts of its own.
-  private static final int PARTS_MAX = 4 * PARTS;
+  private static final int MAX_PARTS = 4 * PARTS;
 
   /// More than are ever listed for one member.
-  private static final int DEBTS_MAX = 100_000;
+  private static final int MAX_MISSING_REPLICAS = 100_000;
 
   private final Map<Integer, PlacementGroup> lacking = new TreeMap<>();
   private final IntPredicate sound;
@@ -36,7 +36,7 @@ public final class RepairBacklog {
   public RepairBacklog(List<PlacementGroup> groups, IntPredicate sound) {
     this.sound = sound;
     groups.stream()
-        .filter(group -> group.complete().stream().filter(sound::test).count() < group.copies())
+        .filter(group -> group.complete().stream().filter(sound::test).count() < group.replicas())
         .forEach(group -> lacking.put(group.id(), group));
   }
 
@@ -45,22 +45,22 @@ public final class RepairBacklog {
     return lacking.values().stream().anyMatch(group -> !group.in(State.FILLING).isEmpty());
   }
 
-  public long copies(RepairFacts facts) {
-    long copies = Math.round(facts.groups().stream().mapToDouble(this::unlisted).sum());
+  public long replicas(RepairState facts) {
+    long replicas = Math.round(facts.groups().stream().mapToDouble(this::unlisted).sum());
     for (PlacementGroup group : lacking.values()) {
       for (int node : group.in(State.FILLING)) {
-        copies += facts.owed(node, group.id(), DEBTS_MAX);
+        replicas += facts.owed(node, group.id(), MAX_MISSING_REPLICAS);
       }
     }
-    return copies;
+    return replicas;
   }
 
   private double unlisted(StateReader state) {
     long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
     long width = last / PARTS + 1;
-    double copies = 0;
+    double replicas = 0;
     RowRange<Chunk> rest = Chunk.all();
-    for (int part = 0; part < PARTS_MAX; part++) {
+    for (int part = 0; part < MAX_PARTS; part++) {
       List<Chunk> page = state.scan(rest, ROWS);
       if (page.isEmpty()) {
         break;
@@ -70,10 +70,10 @@ public final class RepairBacklog {
       List<Chunk> sample = page.stream().filter(row -> row.id().compareTo(end) < 0).toList();
       double seen = sample.getLast().id().low() - first.low() + 1.0;
       double weight = sample.size() < ROWS ? 1 : width / seen;
-      copies += weight * sample.stream().mapToInt(chunk -> unlisted(state, chunk)).sum();
+      replicas += weight * sample.stream().mapToInt(chunk -> unlisted(state, chunk)).sum();
       rest = Chunk.from(end);
     }
-    return copies;
+    return replicas;
   }
 
   /// Copies of one chunk: for members that are still to come, and those that fill.
@@ -82,13 +82,13 @@ public final class RepairBacklog {
     if (group == null) {
       return 0;
     }
-    int copies = group.copies();
+    int replicas = group.replicas();
     for (Member member : group.members()) {
       boolean has =
           member.state() == State.FILLING ? listed(state, chunk, member) : member.writes();
-      copies -= has && sound.test(member.node()) ? 1 : 0;
+      replicas -= has && sound.test(member.node()) ? 1 : 0;
     }
-    return Math.max(0, copies);
+    return Math.max(0, replicas);
   }
 
   private static boolean listed(StateReader state, Chunk chunk, Member member) {

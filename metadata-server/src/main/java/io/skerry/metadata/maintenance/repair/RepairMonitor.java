@@ -1,11 +1,11 @@
 package io.skerry.metadata.maintenance.repair;
 
 import io.skerry.metadata.command.replication.ChangePlacementGroups;
-import io.skerry.metadata.group.Groups;
-import io.skerry.metadata.group.RootDirectory;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -27,18 +27,18 @@ public final class RepairMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(RepairMonitor.class);
 
   /// A writer that began before a member left has this long to commit, at least.
-  private static final Duration SETTLE_MIN = Duration.ofSeconds(60);
+  private static final Duration MIN_SETTLE = Duration.ofSeconds(60);
 
   /// And at most, if it says that it needs the member: nobody keeps a node for ever.
-  private static final Duration AWAITED_MAX = Duration.ofDays(1);
+  private static final Duration MAX_AWAITED = Duration.ofDays(1);
 
   /// For so long a node that was away counts as just back.
   private static final Duration BACK = Duration.ofMinutes(10);
 
-  private final Groups groups;
-  private final RootDirectory directory;
-  private final NodeLedger ledger;
-  private final BalanceMonitor balance;
+  private final LocalGroups groups;
+  private final RootGroupCache directory;
+  private final HeartbeatTracker ledger;
+  private final RebalanceMonitor balance;
   private final Map<Integer, Seen> seen = new HashMap<>();
 
   /// When nodes were last seen to be down.
@@ -48,7 +48,10 @@ public final class RepairMonitor {
   private record Seen(int epoch, long atNanos) {}
 
   public RepairMonitor(
-      Groups groups, RootDirectory directory, NodeLedger ledger, BalanceMonitor balance) {
+      LocalGroups groups,
+      RootGroupCache directory,
+      HeartbeatTracker ledger,
+      RebalanceMonitor balance) {
     this.groups = groups;
     this.directory = directory;
     this.ledger = ledger;
@@ -62,7 +65,7 @@ public final class RepairMonitor {
       downAtNanos.clear();
       return;
     }
-    RootRows rows = directory.current();
+    RootGroupSnapshot rows = directory.current();
     note(rows.placementGroups());
     noteDown(rows.nodes());
     List<PlacementGroup> repairs =
@@ -81,15 +84,15 @@ public final class RepairMonitor {
     }
   }
 
-  private List<PlacementGroup> moves(RootRows rows) {
+  private List<PlacementGroup> moves(RootGroupSnapshot rows) {
     // What moves is copied as what is missing: it would only begin.
     boolean paused = directory.paused(Job.BALANCE) || directory.paused(Job.REPAIR);
     return paused ? List.of() : balance.plan(rows);
   }
 
-  private List<PlacementGroup> repairs(RootRows rows) {
+  private List<PlacementGroup> repairs(RootGroupSnapshot rows) {
     List<PlacementGroup> returned =
-        RepairFacts.of(groups.data(), facts -> ReturnedNodes.plan(rows, facts.groups()));
+        RepairState.of(groups.data(), facts -> ReturnedNodes.plan(rows, facts.groups()));
     if (!returned.isEmpty()) {
       return returned;
     }
@@ -98,12 +101,12 @@ public final class RepairMonitor {
     if (!spread.isEmpty()) {
       return spread;
     }
-    return RepairFacts.of(
+    return RepairState.of(
         groups.data(),
         facts -> RepairPlanner.plan(rows.nodes(), rows.placementGroups(), sight(facts)));
   }
 
-  private RepairPlanner.Sight sight(RepairFacts facts) {
+  private RepairPlanner.Sight sight(RepairState facts) {
     AwaitedWriters writers = new AwaitedWriters(facts);
     return new RepairPlanner.Sight(
         ledger::out,
@@ -114,7 +117,7 @@ public final class RepairMonitor {
 
   /// Whether the members that leave a group still wait for writers.
   public static boolean awaited(PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
-    return unchanged.compareTo(AWAITED_MAX) < 0 && writers.need(group);
+    return unchanged.compareTo(MAX_AWAITED) < 0 && writers.need(group);
   }
 
   private void noteDown(List<Node> nodes) {
@@ -134,10 +137,10 @@ public final class RepairMonitor {
 
   /// Whether writers of the time before the last change are through: nobody has a chunk left from
   /// then, or they had as long as a lost node has.
-  private boolean settled(PlacementGroup group, RepairFacts facts) {
+  private boolean settled(PlacementGroup group, RepairState facts) {
     Duration same = unchangedFor(group);
     Duration out = ledger.nodeOut();
-    Duration settle = out.compareTo(SETTLE_MIN) < 0 ? out : SETTLE_MIN;
+    Duration settle = out.compareTo(MIN_SETTLE) < 0 ? out : MIN_SETTLE;
     return same.compareTo(settle) >= 0 && (same.compareTo(out) >= 0 || !facts.writtenBefore(group));
   }
 

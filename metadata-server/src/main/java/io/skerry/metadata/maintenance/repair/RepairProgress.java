@@ -6,7 +6,7 @@ import java.util.Optional;
 /// How far repair is and how long it will take, by how its {@link RepairBacklog} has shrunk since
 /// it was largest. In memory only: a new leader begins at 0 %.
 public final class RepairProgress {
-  private static final long MINUTES_MAX = 120;
+  private static final long MAX_MINUTES = 120;
 
   /// The backlog is reckoned from samples: less progress than this may be none, and gives no time.
   private static final long NOISE_PERCENT = 5;
@@ -17,12 +17,12 @@ public final class RepairProgress {
   private long notedNanos;
   private boolean resting;
 
-  public synchronized void note(long copies, long nowNanos) {
-    if (left == 0 || copies > peak) {
-      peak = copies;
+  public synchronized void note(long replicas, long nowNanos) {
+    if (left == 0 || replicas > peak) {
+      peak = replicas;
       peakNanos = nowNanos;
     }
-    left = copies;
+    left = replicas;
     notedNanos = nowNanos;
     resting = false;
   }
@@ -49,7 +49,7 @@ public final class RepairProgress {
     return Optional.of(
         line
             + ", about "
-            + (minutes < MINUTES_MAX ? minutes + " min" : minutes / 60 + " h")
+            + (minutes < MAX_MINUTES ? minutes + " min" : minutes / 60 + " h")
             + " more");
   }
 }

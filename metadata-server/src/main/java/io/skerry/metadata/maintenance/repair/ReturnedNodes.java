@@ -1,8 +1,8 @@
 package io.skerry.metadata.maintenance.repair;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -16,15 +16,15 @@ import java.util.TreeMap;
 /// the restored members may lack. They become members again, as filling ones that have nearly
 /// everything, so that readers and the other members find the chunks there.
 final class ReturnedNodes {
-  private static final int ROWS_MAX = 10_000;
-  private static final int CHANGES_MAX = 64;
+  private static final int MAX_ROWS = 10_000;
+  private static final int MAX_CHANGES = 64;
 
   private ReturnedNodes() {}
 
   /// The next memberships of groups that such nodes come back to.
   ///
   /// @param data one reader of each data group
-  static List<PlacementGroup> plan(RootRows rows, List<? extends StateReader> data) {
+  static List<PlacementGroup> plan(RootGroupSnapshot rows, List<? extends StateReader> data) {
     boolean restored =
         rows.cluster().filter(it -> it.older() != ClusterIdentity.Older.NONE).isPresent();
     if (!restored) {
@@ -32,9 +32,9 @@ final class ReturnedNodes {
     }
     Map<Integer, PlacementGroup> changed = new TreeMap<>();
     for (StateReader state : data) {
-      for (Divergence row : state.scan(Divergence.all(), ROWS_MAX)) {
+      for (Inconsistency row : state.scan(Inconsistency.all(), MAX_ROWS)) {
         rows.placementGroup(row.pg())
-            .filter(group -> changed.size() < CHANGES_MAX && wanted(rows, group, row))
+            .filter(group -> changed.size() < MAX_CHANGES && wanted(rows, group, row))
             .ifPresent(group -> changed.putIfAbsent(group.id(), with(group, row.node())));
       }
     }
@@ -42,10 +42,10 @@ final class ReturnedNodes {
   }
 
   /// Whether the node holds chunks of a group that it is no member of, and that is not whole.
-  private static boolean wanted(RootRows rows, PlacementGroup group, Divergence row) {
+  private static boolean wanted(RootGroupSnapshot rows, PlacementGroup group, Inconsistency row) {
     return row.differs()
         && group.member(row.node()).isEmpty()
-        && group.full().size() < group.copies()
+        && group.full().size() < group.replicas()
         && rows.node(row.node())
             .filter(node -> node.up() && node.takesData())
             .filter(node -> group.sites().allows(node.place().site()))

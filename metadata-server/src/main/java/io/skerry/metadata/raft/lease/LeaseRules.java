@@ -39,19 +39,19 @@ public record LeaseRules(long electionNanos) {
   /// @param voters of the group, the leader among them
   /// @param acknowledged for each other voter the moment at which the newest message that it has
   ///   answered in this term was sent
-  boolean holds(int voters, Collection<Moment> acknowledged, Moment now) {
+  boolean holds(int voters, Collection<ClockReading> acknowledged, ClockReading now) {
     long standing = acknowledged.stream().filter(sent -> stands(sent, now)).count();
     return standing + 1 >= voters / 2 + 1;
   }
 
-  private boolean stands(Moment sent, Moment now) {
+  private boolean stands(ClockReading sent, ClockReading now) {
     return now.since(sent) < leaseNanos() && now.apartSince(sent) <= leaseNanos() / DRIFT_PARTS;
   }
 
   /// Whether a server may vote, or ask for votes.
   ///
   /// @param bound when it last heard of a leader or, having forgotten that, when it started
-  boolean unbound(Moment bound, Moment now) {
+  boolean unbound(ClockReading bound, ClockReading now) {
     return now.since(bound) >= electionNanos;
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft.log;
 
-import io.skerry.metadata.raft.log.Places.Place;
+import io.skerry.metadata.raft.log.LogOffsetIndex.Place;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,23 +26,23 @@ final class EntryLog implements Closeable {
   private static final int BUFFER_BYTES = 128 << 10;
 
   /// Files kept for frames to come.
-  private static final int FREE_MAX = 4;
+  private static final int MAX_FREE = 4;
 
   private final Path directory;
-  private final Room room;
+  private final SegmentSize room;
   private final long salt;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private final Map<Integer, Segment> segments = new TreeMap<>();
   private final Deque<Segment> used = new ArrayDeque<>();
   private final Deque<Segment> free = new ArrayDeque<>();
   private final List<Long> memberships;
-  private final Places places;
+  private final LogOffsetIndex places;
   private long first;
   private long next;
   private long sequence;
   private boolean broken;
 
-  private EntryLog(Path directory, Room room, Recovery found) {
+  private EntryLog(Path directory, SegmentSize room, LogRecovery found) {
     this.directory = directory;
     this.room = room;
     this.salt = found.salt().orElseGet(new SecureRandom()::nextLong);
@@ -56,10 +56,10 @@ final class EntryLog implements Closeable {
   /// Opens the log of a directory, which is made if there is none.
   ///
   /// @throws DamagedLogException if entries that were confirmed are not there; nothing was changed
-  static EntryLog open(Path directory, Room room) throws IOException {
+  static EntryLog open(Path directory, SegmentSize room) throws IOException {
     Files.createDirectories(directory);
     Map<Integer, Path> files = files(directory);
-    Recovery found = new Recovery(directory, files);
+    LogRecovery found = new LogRecovery(directory, files);
     found.replay();
     EntryLog log = new EntryLog(directory, room, found);
     Map<Integer, Integer> ends = found.used();
@@ -218,7 +218,7 @@ final class EntryLog implements Closeable {
   }
 
   private void release(Segment segment) throws IOException {
-    if (free.size() < FREE_MAX && segment.reusable()) {
+    if (free.size() < MAX_FREE && segment.reusable()) {
       segment.clear();
       free.addLast(segment);
       return;

@@ -27,7 +27,7 @@ public final class RaftLogStorage implements LogStorage {
 
   private final Path directory;
   private final Consumer<Throwable> damaged;
-  private final LatestEntries latest = new LatestEntries();
+  private final EntryCache latest = new EntryCache();
   private Optional<Opened> opened = Optional.empty();
 
   /// @param damaged is told of an entry that is no longer what was written; must not wait
@@ -55,7 +55,7 @@ public final class RaftLogStorage implements LogStorage {
   @Override
   public boolean init(LogStorageOptions wanted) {
     try {
-      EntryLog log = EntryLog.open(directory, Room.USUAL);
+      EntryLog log = EntryLog.open(directory, SegmentSize.USUAL);
       opened =
           Optional.of(
               new Opened(

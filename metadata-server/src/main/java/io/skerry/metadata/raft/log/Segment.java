@@ -24,7 +24,7 @@ final class Segment implements Closeable {
 
   private final int number;
   private final Path file;
-  private final Room room;
+  private final SegmentSize room;
   private final FileChannel out;
 
   /// For reading: unlike a channel it is not closed when a reading thread is interrupted.
@@ -36,7 +36,7 @@ final class Segment implements Closeable {
   /// Where the next frame comes.
   private long end;
 
-  private Segment(int number, Path file, long end, Room room) throws IOException {
+  private Segment(int number, Path file, long end, SegmentSize room) throws IOException {
     this.number = number;
     this.file = file;
     this.end = end;
@@ -47,12 +47,12 @@ final class Segment implements Closeable {
   }
 
   /// @param end where the next frame comes
-  static Segment open(int number, Path file, long end, Room room) throws IOException {
+  static Segment open(int number, Path file, long end, SegmentSize room) throws IOException {
     return new Segment(number, file, end, room);
   }
 
   /// A new file, which is there after a power cut, too.
-  static Segment create(int number, Path file, long salt, Room room) throws IOException {
+  static Segment create(int number, Path file, long salt, SegmentSize room) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(salt);
     Files.write(file, header.array(), StandardOpenOption.CREATE_NEW);
     Segment segment = new Segment(number, file, HEADER_BYTES, room);

@@ -10,9 +10,9 @@ record Acknowledgement(InvokeCallback callback, long term, Runnable accepted)
     implements InvokeCallback {
   @Override
   public void complete(@Nullable Object result, @Nullable Throwable failure) {
-    if (result instanceof AppendEntriesResponse answer
-        && answer.getSuccess()
-        && answer.getTerm() == term) {
+    if (result instanceof AppendEntriesResponse response
+        && response.getSuccess()
+        && response.getTerm() == term) {
       accepted.run();
     }
     callback.complete(result, failure);

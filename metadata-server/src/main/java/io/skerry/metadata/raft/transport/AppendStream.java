@@ -34,7 +34,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     this.endpoint = endpoint;
   }
 
-  private record Pending(List<OneAnswer> answers, long patienceNanos) {}
+  private record Pending(List<OnceCallback> responses, long timeoutNanos) {}
 
   static AppendStream open(ManagedChannel channel, Endpoint endpoint) {
     AppendStream stream = new AppendStream(endpoint);
@@ -59,7 +59,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     }
     long millis =
         append.timeoutMillis() + append.request().getData().size() / SLOWEST_BYTES_PER_MILLI;
-    pending.put(sequence, new Pending(append.answers(), TimeUnit.MILLISECONDS.toNanos(millis)));
+    pending.put(sequence, new Pending(append.responses(), TimeUnit.MILLISECONDS.toNanos(millis)));
     requests.get().onNext(new Envelope(sequence, append.request()));
     return true;
   }
@@ -67,7 +67,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
   /// Whether the oldest request has waited longer than it may.
   synchronized boolean overdue(long nowNanos) {
     return !pending.isEmpty()
-        && nowNanos - firstSinceNanos > pending.firstEntry().getValue().patienceNanos();
+        && nowNanos - firstSinceNanos > pending.firstEntry().getValue().timeoutNanos();
   }
 
   @Override
@@ -80,7 +80,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       answered = pending.remove(response.sequence());
     }
     if (answered != null) {
-      answered.answers().forEach(answer -> answer.complete(response.message()));
+      answered.responses().forEach(answer -> answer.complete(response.message()));
     }
   }
 
@@ -107,7 +107,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       requests.ifPresent(it -> it.cancel("failed", failure));
     }
     for (Pending one : waiting) {
-      one.answers().forEach(answer -> answer.fail(failure));
+      one.responses().forEach(response -> response.fail(failure));
     }
   }
 }

@@ -16,7 +16,7 @@ final class EntryQueue {
   static final Duration INTERVAL = Duration.ofMillis(25);
 
   /// So many bytes are worth a message.
-  static final int BYTES_MAX = 256 << 10;
+  static final int MAX_BYTES = 256 << 10;
 
   private final Line line;
   private final BiConsumer<Duration, Runnable> timer;
@@ -27,7 +27,7 @@ final class EntryQueue {
   private long sentNanos;
 
   /// A request of Raft, and who waits for its answer.
-  record Append(AppendEntriesRequest request, List<OneAnswer> answers, long timeoutMillis) {}
+  record Append(AppendEntriesRequest request, List<OnceCallback> responses, long timeoutMillis) {}
 
   /// Where messages go. Does not wait.
   interface Line {
@@ -59,7 +59,7 @@ final class EntryQueue {
     heldBytes += append.request().getData().size();
     Duration left = INTERVAL.minusNanos(nanoClock.getAsLong() - sentNanos);
     boolean probe = append.request().getEntriesCount() == 0;
-    if (!spare || probe || heldBytes >= BYTES_MAX || !left.isPositive()) {
+    if (!spare || probe || heldBytes >= MAX_BYTES || !left.isPositive()) {
       flush();
     } else if (held.size() == 1) {
       timer.accept(left, () -> due(append));
@@ -87,7 +87,7 @@ final class EntryQueue {
     try {
       line.send(all);
     } catch (RemotingException e) {
-      all.answers().forEach(answer -> answer.fail(e));
+      all.responses().forEach(response -> response.fail(e));
     }
   }
 
@@ -95,16 +95,16 @@ final class EntryQueue {
   /// committed by now: a read that waits at the peer would learn that from the next heartbeat only.
   private Append joined() {
     AppendEntriesRequest.Builder request = held.getFirst().request().toBuilder();
-    List<OneAnswer> answers = new ArrayList<>(held.getFirst().answers());
+    List<OnceCallback> responses = new ArrayList<>(held.getFirst().responses());
     for (Append next : held.subList(1, held.size())) {
       request
           .addAllEntries(next.request().getEntriesList())
           .setData(request.getData().concat(next.request().getData()))
           .setCommittedIndex(next.request().getCommittedIndex());
-      answers.addAll(next.answers());
+      responses.addAll(next.responses());
     }
     request.setCommittedIndex(
         Math.max(request.getCommittedIndex(), committed.applyAsLong(request.getTerm())));
-    return new Append(request.build(), answers, held.getLast().timeoutMillis());
+    return new Append(request.build(), responses, held.getLast().timeoutMillis());
   }
 }

@@ -19,9 +19,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.skerry.metadata.raft.lease.Candidature;
-import io.skerry.metadata.raft.lease.LeaseBook;
-import io.skerry.metadata.raft.lease.Moment;
+import io.skerry.metadata.raft.lease.ClockReading;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
+import io.skerry.metadata.raft.lease.VoteRequest;
 import io.skerry.metadata.raft.transport.EntryQueue.Append;
 import java.util.List;
 import java.util.Optional;
@@ -46,10 +46,10 @@ final class GroupRpcClient implements RpcClient {
   private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
   private Supplier<List<String>> others = List::of;
-  private Quorum quorum = new Quorum(List::of);
+  private FastestQuorum quorum = new FastestQuorum(List::of);
   private Optional<RaftTransport> transport = Optional.empty();
   private Optional<ReplicatorGroup> replicators = Optional.empty();
-  private Optional<LeaseBook> lease = Optional.empty();
+  private Optional<LeaderLeaseTracker> lease = Optional.empty();
   private volatile boolean stopped;
 
   /// One of the two streams to a peer.
@@ -63,7 +63,7 @@ final class GroupRpcClient implements RpcClient {
     transport = Optional.of(own.transport());
     lease = Optional.of(own.lease());
     others = own.others();
-    quorum = new Quorum(others);
+    quorum = new FastestQuorum(others);
     own.transport().register(this);
     return true;
   }
@@ -112,11 +112,11 @@ final class GroupRpcClient implements RpcClient {
     drop(endpoint, "closed");
   }
 
-  void drop(Endpoint endpoint, String why) {
+  void drop(Endpoint endpoint, String reason) {
     for (boolean heartbeats : new boolean[] {true, false}) {
       AppendStream stream = streams.remove(new Lane(endpoint, heartbeats));
       if (stream != null) {
-        stream.fail(new RemotingException(why));
+        stream.fail(new RemotingException(reason));
       }
     }
   }
@@ -125,18 +125,18 @@ final class GroupRpcClient implements RpcClient {
   public Object invokeSync(
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
       throws InterruptedException, RemotingException {
-    CompletableFuture<Object> answer = new CompletableFuture<>();
+    CompletableFuture<Object> response = new CompletableFuture<>();
     Answer callback =
         (result, failure) -> {
           if (failure == null) {
-            answer.complete(result);
+            response.complete(result);
           } else {
-            answer.completeExceptionally(failure);
+            response.completeExceptionally(failure);
           }
         };
     invokeAsync(endpoint, request, context, callback, timeoutMillis);
     try {
-      return answer.get(timeoutMillis, TimeUnit.MILLISECONDS);
+      return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new InvokeTimeoutException("no answer from " + endpoint, e);
     } catch (ExecutionException e) {
@@ -163,10 +163,10 @@ final class GroupRpcClient implements RpcClient {
     RaftMethod sent = request instanceof RequestVoteRequest vote ? candidature(vote) : method;
     Message message =
         request instanceof TimeoutNowRequest handOver
-            ? Invitation.telling(handOver, lease().handingOver(handOver.getTerm()))
+            ? TimeoutNowExtension.telling(handOver, lease().handingOver(handOver.getTerm()))
             : (Message) request;
-    long patience = method == RaftMethod.GET_FILE ? FILE_BLOCK_MILLIS : timeoutMillis;
-    unary(endpoint, new Outgoing(sent, message), callback, patience);
+    long timeout = method == RaftMethod.GET_FILE ? FILE_BLOCK_MILLIS : timeoutMillis;
+    unary(endpoint, new Outgoing(sent, message), callback, timeout);
   }
 
   private void requireOpen(Endpoint endpoint) throws RemotingException {
@@ -186,16 +186,16 @@ final class GroupRpcClient implements RpcClient {
                 outgoing.method().descriptor(),
                 CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
     ClientCalls.asyncUnaryCall(
-        call, outgoing.request(), new UnaryAnswer(new OneAnswer(callback), endpoint));
+        call, outgoing.request(), new UnaryAnswer(new OnceCallback(callback), endpoint));
   }
 
   private void append(
       Endpoint endpoint, AppendEntriesRequest request, InvokeCallback callback, long timeoutMillis)
       throws RemotingException {
-    LeaseBook book = lease();
+    LeaderLeaseTracker book = lease();
     String peer = endpoint.toString();
     // The peer's promise counts from now at the earliest.
-    Moment sent = book.sending(request.getTerm(), request.getCommittedIndex());
+    ClockReading sent = book.sending(request.getTerm(), request.getCommittedIndex());
     long term = request.getTerm();
     int entries = request.getEntriesCount();
     long last = request.getPrevLogIndex() + entries;
@@ -206,8 +206,8 @@ final class GroupRpcClient implements RpcClient {
             quorum.stored(peer, term, last);
           }
         };
-    OneAnswer answer = new OneAnswer(new Acknowledgement(callback, term, accepted));
-    Append append = new Append(request, List.of(answer), timeoutMillis);
+    OnceCallback response = new OnceCallback(new Acknowledgement(callback, term, accepted));
+    Append append = new Append(request, List.of(response), timeoutMillis);
     if (heartbeat(request)) {
       stream(new Lane(endpoint, true), append);
     } else {
@@ -225,9 +225,9 @@ final class GroupRpcClient implements RpcClient {
 
   /// How a request for a vote is sent, if it may be.
   private RaftMethod candidature(RequestVoteRequest request) throws RemotingException {
-    LeaseBook book = lease();
+    LeaderLeaseTracker book = lease();
     boolean invited = !request.getPreVote() && book.byInvitation(request.getTerm());
-    if (!book.mayAsk(new Candidature(request.getTerm(), request.getPreVote(), invited))) {
+    if (!book.mayAsk(new VoteRequest(request.getTerm(), request.getPreVote(), invited))) {
       throw new RemotingException("this server may not ask for votes yet");
     }
     return invited ? RaftMethod.REQUEST_INVITED_VOTE : RaftMethod.REQUEST_VOTE;
@@ -276,7 +276,7 @@ final class GroupRpcClient implements RpcClient {
     return transport.orElseThrow(() -> new IllegalStateException("not initialised"));
   }
 
-  private LeaseBook lease() {
+  private LeaderLeaseTracker lease() {
     return lease.orElseThrow(() -> new IllegalStateException("not initialised"));
   }
 
@@ -284,24 +284,24 @@ final class GroupRpcClient implements RpcClient {
   private interface Answer extends InvokeCallback {}
 
   /// Passes the one response of a call on.
-  private record UnaryAnswer(OneAnswer answer, Endpoint endpoint)
+  private record UnaryAnswer(OnceCallback response, Endpoint endpoint)
       implements StreamObserver<Message> {
     @Override
     public void onNext(Message message) {
-      answer.complete(message);
+      response.complete(message);
     }
 
     @Override
     public void onError(Throwable failure) {
       boolean late = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
-      answer.fail(
+      response.fail(
           late ? new InvokeTimeoutException("no answer from " + endpoint, failure) : failure);
     }
 
     @Override
     public void onCompleted() {
-      if (answer.open()) {
-        answer.fail(new RemotingException("no answer from " + endpoint));
+      if (response.open()) {
+        response.fail(new RemotingException("no answer from " + endpoint));
       }
     }
   }

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import java.util.Optional;
 
 /// Every message that one server may send another for Raft, and what it answers. The method's name
@@ -91,6 +91,6 @@ enum RaftMethod {
   }
 
   private static String fullName(String method) {
-    return MethodDescriptor.generateFullMethodName(RoleGate.RAFT_SERVICE, method);
+    return MethodDescriptor.generateFullMethodName(AuthorizationInterceptor.RAFT_SERVICE, method);
   }
 }

@@ -22,9 +22,9 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.skerry.metadata.raft.lease.Candidature;
-import io.skerry.metadata.raft.lease.LeaseBook;
-import io.skerry.transport.security.RoleGate;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
+import io.skerry.metadata.raft.lease.VoteRequest;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -44,27 +44,27 @@ import org.slf4j.LoggerFactory;
 final class RaftService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
   private static final int THREADS = 6;
-  private static final int DOWNLOADS_MAX = 1_024;
+  private static final int MAX_DOWNLOADS = 1_024;
   private static final int QUEUE = 2_048;
   private static final int IDLE_SECONDS = 30;
   private static final String SENDER_FIELD = "server_id";
 
   private final Predicate<String> blocked;
-  private final Map<String, LeaseBook> leases;
+  private final Map<String, LeaderLeaseTracker> leases;
   private final ThreadPoolExecutor executor;
 
   /// Each snapshot that is fetched keeps a thread, perhaps for hours: not one that votes need.
   private final ThreadPoolExecutor downloads =
       new ThreadPoolExecutor(
           0,
-          DOWNLOADS_MAX,
+          MAX_DOWNLOADS,
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
 
   private final UnreadableSnapshots unreadable;
-  private final Probes probes;
+  private final PingTracker probes;
   private final AppendEntriesRequestProcessor appendEntries;
   private final Map<RaftMethod, RpcProcessor<?>> processors = new EnumMap<>(RaftMethod.class);
 
@@ -72,9 +72,9 @@ final class RaftService implements AutoCloseable {
   /// @param leases books of the groups, filled as they start
   RaftService(
       Predicate<String> blocked,
-      Map<String, LeaseBook> leases,
+      Map<String, LeaderLeaseTracker> leases,
       UnreadableSnapshots unreadable,
-      Probes probes) {
+      PingTracker probes) {
     this.probes = probes;
     this.unreadable = unreadable;
     this.blocked = blocked;
@@ -100,11 +100,11 @@ final class RaftService implements AutoCloseable {
 
   ServerServiceDefinition definition() {
     ServerServiceDefinition.Builder service =
-        ServerServiceDefinition.builder(RoleGate.RAFT_SERVICE);
+        ServerServiceDefinition.builder(AuthorizationInterceptor.RAFT_SERVICE);
     for (RaftMethod method : RaftMethod.values()) {
       service.addMethod(
           method.descriptor(),
-          ServerCalls.asyncUnaryCall((request, answer) -> unary(method, request, answer)));
+          ServerCalls.asyncUnaryCall((request, response) -> unary(method, request, response)));
     }
     service.addMethod(
         RaftMethod.APPEND_STREAM, ServerCalls.asyncBidiStreamingCall(AppendRequests::new));
@@ -138,8 +138,8 @@ final class RaftService implements AutoCloseable {
     }
     ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) answer;
     call.setOnCancelHandler(() -> {}); // the caller gave up: its answer is dropped, not an error
-    Reply reply =
-        new Reply(
+    ResponseSink reply =
+        new ResponseSink(
             new PeerConnection(() -> {}),
             response -> {
               publish(request, response);
@@ -157,20 +157,22 @@ final class RaftService implements AutoCloseable {
       case AppendEntriesRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
       case InstallSnapshotRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
       case TimeoutNowRequest it ->
-          book(it.getGroupId(), book -> book.invited(it.getTerm(), Invitation.unvouched(it)));
+          book(
+              it.getGroupId(),
+              book -> book.invited(it.getTerm(), TimeoutNowExtension.unvouched(it)));
       case RequestVoteRequest it -> {
         boolean invited = method == RaftMethod.REQUEST_INVITED_VOTE;
-        LeaseBook book = leases.get(it.getGroupId());
+        LeaderLeaseTracker book = leases.get(it.getGroupId());
         return book == null
-            || book.mayVote(new Candidature(it.getTerm(), it.getPreVote(), invited));
+            || book.mayVote(new VoteRequest(it.getTerm(), it.getPreVote(), invited));
       }
       default -> {}
     }
     return true;
   }
 
-  private void book(String group, Consumer<LeaseBook> entry) {
-    LeaseBook book = leases.get(group);
+  private void book(String group, Consumer<LeaderLeaseTracker> entry) {
+    LeaderLeaseTracker book = leases.get(group);
     if (book != null) {
       entry.accept(book);
     }
@@ -184,7 +186,7 @@ final class RaftService implements AutoCloseable {
   }
 
   /// False if the request was not taken.
-  private boolean dispatch(RaftMethod method, Message request, Reply reply) {
+  private boolean dispatch(RaftMethod method, Message request, ResponseSink reply) {
     @SuppressWarnings("unchecked") // registered above for exactly this type of request
     RpcProcessor<Message> processor =
         (RpcProcessor<Message>) Objects.requireNonNull(processors.get(method));
@@ -225,12 +227,12 @@ final class RaftService implements AutoCloseable {
 
   /// The receiving side of one stream of log entries.
   private final class AppendRequests implements StreamObserver<Envelope> {
-    private final ServerCallStreamObserver<Envelope> answers;
+    private final ServerCallStreamObserver<Envelope> responses;
     private final PeerConnection connection;
 
-    AppendRequests(StreamObserver<Envelope> answers) {
-      this.answers = (ServerCallStreamObserver<Envelope>) answers;
-      this.answers.setOnCancelHandler(() -> {}); // later answers are dropped, not an error
+    AppendRequests(StreamObserver<Envelope> responses) {
+      this.responses = (ServerCallStreamObserver<Envelope>) responses;
+      this.responses.setOnCancelHandler(() -> {}); // later answers are dropped, not an error
       this.connection = new PeerConnection(() -> refuse("closed"));
     }
 
@@ -240,12 +242,12 @@ final class RaftService implements AutoCloseable {
         return; // as if it were lost on the way: the sender's deadline runs out
       }
       written(RaftMethod.APPEND_ENTRIES, envelope.message());
-      Reply reply =
-          new Reply(
+      ResponseSink reply =
+          new ResponseSink(
               connection,
               response -> {
-                synchronized (answers) {
-                  answers.onNext(new Envelope(envelope.sequence(), response));
+                synchronized (responses) {
+                  responses.onNext(new Envelope(envelope.sequence(), response));
                 }
               });
       if (!dispatch(RaftMethod.APPEND_ENTRIES, envelope.message(), reply)) {
@@ -260,14 +262,14 @@ final class RaftService implements AutoCloseable {
 
     @Override
     public void onCompleted() {
-      synchronized (answers) {
-        answers.onCompleted();
+      synchronized (responses) {
+        responses.onCompleted();
       }
     }
 
-    private void refuse(String why) {
-      synchronized (answers) {
-        answers.onError(Status.UNAVAILABLE.withDescription(why).asRuntimeException());
+    private void refuse(String reason) {
+      synchronized (responses) {
+        responses.onError(Status.UNAVAILABLE.withDescription(reason).asRuntimeException());
       }
     }
   }

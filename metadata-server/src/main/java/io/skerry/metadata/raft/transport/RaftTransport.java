@@ -13,9 +13,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
-import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.net.Dialling;
+import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.UncheckedIOException;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// themselves.
 public final class RaftTransport implements AutoCloseable {
   /// What a message may measure; the port that serves {@link #service()} must take as much.
-  public static final int MESSAGE_BYTES_MAX = 64 << 20;
+  public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
   private static final int PING_SECONDS = 10;
@@ -48,11 +48,11 @@ public final class RaftTransport implements AutoCloseable {
   private final SslContext tls;
   private final RaftService service;
   private final UnreadableSnapshots unreadable = new UnreadableSnapshots();
-  private final Probes probes = new Probes();
+  private final PingTracker probes = new PingTracker();
   private final Set<String> blocked = ConcurrentHashMap.newKeySet();
   private final Set<GroupRpcClient> clients = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<String, LeaseBook> leases = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, LeaderLeaseTracker> leases = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer;
   private volatile boolean closed;
 
@@ -85,7 +85,7 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   /// Where messages of this group are written down from now on; before its node starts.
-  public void enter(String group, LeaseBook book) {
+  public void enter(String group, LeaderLeaseTracker book) {
     leases.put(group, book);
   }
 
@@ -94,7 +94,7 @@ public final class RaftTransport implements AutoCloseable {
     unreadable.watch(snapshots, action);
   }
 
-  public Probes probes() {
+  public PingTracker probes() {
     return probes;
   }
 
@@ -167,10 +167,10 @@ public final class RaftTransport implements AutoCloseable {
     }
     ManagedChannel channel =
         HeartbeatChannels.watched(
-                Dialling.to(endpoint.toString(), ServerNames.ofRole(Role.METADATA)))
+                ChannelResolver.to(endpoint.toString(), ServerNames.ofRole(Role.METADATA)))
             .sslContext(tls)
             .directExecutor()
-            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .flowControlWindow(FLOW_WINDOW_BYTES)
             .disableRetry()
             .intercept(FormatHeader.sender())
@@ -229,8 +229,8 @@ public final class RaftTransport implements AutoCloseable {
     call.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onMessage(Message answer) {
-            String silent = ((ErrorResponse) answer).getErrorMsg();
+          public void onMessage(Message response) {
+            String silent = ((ErrorResponse) response).getErrorMsg();
             probes.answered(address, silent.lines().noneMatch(selfAddress::equals));
           }
         },

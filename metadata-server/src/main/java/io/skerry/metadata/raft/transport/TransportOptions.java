@@ -1,7 +1,7 @@
 package io.skerry.metadata.raft.transport;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
-import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -9,12 +9,13 @@ import java.util.function.Supplier;
 /// the whole JVM; this is how a node among several finds its own.
 public final class TransportOptions extends NodeOptions {
   private final RaftTransport transport;
-  private final LeaseBook lease;
+  private final LeaderLeaseTracker lease;
   private final Supplier<List<String>> others;
 
   /// @param lease where the transport writes down what this node's lease depends on
   /// @param others addresses of all voters but this node
-  public TransportOptions(RaftTransport transport, LeaseBook lease, Supplier<List<String>> others) {
+  public TransportOptions(
+      RaftTransport transport, LeaderLeaseTracker lease, Supplier<List<String>> others) {
     this.others = others;
     this.transport = transport;
     this.lease = lease;
@@ -24,7 +25,7 @@ public final class TransportOptions extends NodeOptions {
     return transport;
   }
 
-  LeaseBook lease() {
+  LeaderLeaseTracker lease() {
     return lease;
   }
 

@@ -13,8 +13,8 @@ final class UnreadableSnapshots {
   private final Map<String, Runnable> renewals = new ConcurrentHashMap<>();
 
   /// @param renewal makes a new snapshot in this folder; must not wait
-  void watch(Path folder, Runnable renewal) {
-    renewals.put(folder + File.separator, renewal);
+  void watch(Path dir, Runnable renewal) {
+    renewals.put(dir + File.separator, renewal);
   }
 
   /// The answer to send in place of JRaft's: a peer would take EIO for a failure of its own disk,
@@ -27,8 +27,8 @@ final class UnreadableSnapshots {
     }
     // Requests for files name no group.
     renewals.entrySet().stream()
-        .filter(folder -> error.getErrorMsg().contains(folder.getKey()))
-        .forEach(folder -> folder.getValue().run());
+        .filter(dir -> error.getErrorMsg().contains(dir.getKey()))
+        .forEach(dir -> dir.getValue().run());
     return error.toBuilder().setErrorCode(RaftError.EINTERNAL.getNumber()).build();
   }
 }

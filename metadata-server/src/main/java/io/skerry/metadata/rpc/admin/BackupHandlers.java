@@ -1,25 +1,25 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.grpc.stub.StreamObserver;
-import io.skerry.metadata.backup.BackupKeeping;
+import io.skerry.metadata.backup.BackupRetention;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.backup.AcceptRestored;
 import io.skerry.metadata.command.backup.BeginBackup;
 import io.skerry.metadata.command.backup.CompleteBackup;
+import io.skerry.metadata.command.backup.FinalizeRestore;
 import io.skerry.metadata.command.backup.ReleaseBackup;
 import io.skerry.metadata.health.BackupReport;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.auth.Access;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.AcceptRestoredReply;
@@ -51,14 +51,15 @@ import java.util.function.Supplier;
 /// Backups and examinations of the metadata over the wire, for administrators only.
 public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
     implements AutoCloseable {
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final Readings<ReadBackupReply> readings = new Readings<>();
-  private final Readings<CheckReply> checks = new Readings<>();
+  private final ServerCursors<ReadBackupReply> readings = new ServerCursors<>();
+  private final ServerCursors<CheckReply> checks = new ServerCursors<>();
 
-  public BackupHandlers(Access access, GroupCalls calls, Mutations mutations, KeyRing keys) {
+  public BackupHandlers(
+      RequestResolver access, GroupCalls calls, Mutations mutations, KeyRing keys) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -67,8 +68,8 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void begin(BeginBackupRequest request, StreamObserver<BackupReply> observer) {
-    long until = mutations.nowMillis() + BackupKeeping.INCOMPLETE.toMillis();
-    Answers.send(
+    long until = mutations.nowMillis() + BackupRetention.INCOMPLETE.toMillis();
+    Responses.send(
         observer,
         "BeginBackup",
         () ->
@@ -82,14 +83,14 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
   @Override
   public void complete(CompleteBackupRequest request, StreamObserver<BackupReply> observer) {
     Duration asked = Duration.ofSeconds(Integer.toUnsignedLong(request.getKeepSeconds()));
-    Duration keep = asked.isZero() ? BackupKeeping.COMPLETE : asked;
-    Answers.send(
+    Duration keep = asked.isZero() ? BackupRetention.COMPLETE : asked;
+    Responses.send(
         observer,
         "CompleteBackup",
         () -> {
-          if (keep.compareTo(BackupKeeping.MAX) > 0) {
-            throw Translation.invalid(
-                "a backup is held for at most " + BackupKeeping.MAX.toDays() + " days");
+          if (keep.compareTo(BackupRetention.MAX) > 0) {
+            throw RequestMapper.invalid(
+                "a backup is held for at most " + BackupRetention.MAX.toDays() + " days");
           }
           long until = mutations.nowMillis() + keep.toMillis();
           return backup(
@@ -102,7 +103,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void release(ReleaseBackupRequest request, StreamObserver<ReleaseBackupReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ReleaseBackup",
         () -> {
@@ -117,11 +118,11 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void accept(AcceptRestoredRequest request, StreamObserver<AcceptRestoredReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "AcceptRestored",
         () -> {
-          var _ = change("AcceptRestored", request.getId(), AcceptRestored::new);
+          var _ = change("AcceptRestored", request.getId(), FinalizeRestore::new);
           return AcceptRestoredReply.getDefaultInstance();
         });
   }
@@ -140,13 +141,13 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
     Backup row =
         calls
             .readApplied(access.root(), view -> view.get(Backup.key(id)))
-            .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been released since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been released since"));
     return BackupReply.newBuilder().setBackup(message(row)).build();
   }
 
   @Override
   public void list(ListBackupsRequest request, StreamObserver<ListBackupsReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ListBackups",
         () -> {
@@ -172,18 +173,18 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void read(ReadBackupRequest request, StreamObserver<ReadBackupReply> observer) {
-    Answers.send(observer, "ReadBackup", () -> read(request));
+    Responses.send(observer, "ReadBackup", () -> read(request));
   }
 
   private ReadBackupReply read(ReadBackupRequest request) {
-    MayWait.here();
+    BlockingPolicy.here();
     GroupReplica root = access.root();
     var _ = access.admin();
     ClusterIdentity cluster =
         access
             .rows()
             .cluster()
-            .orElseThrow(() -> new Failure(ErrorCode.RETRY, "the cluster is being set up"));
+            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is being set up"));
     Backup backup =
         access
             .find(
@@ -192,10 +193,10 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
                         .filter(row -> row.id() == request.getBackup())
                         .findFirst())
             .orElseThrow(
-                () -> new Failure(ErrorCode.NOT_FOUND, "no backup " + request.getBackup()));
+                () -> new RpcException(ErrorCode.NOT_FOUND, "no backup " + request.getBackup()));
     if (backup.complete()) {
       // What was written since is not held for it.
-      throw Translation.invalid("backup " + backup.id() + " is complete; take another one");
+      throw RequestMapper.invalid("backup " + backup.id() + " is complete; take another one");
     }
     return calls.work(
         root,
@@ -208,26 +209,26 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void check(CheckRequest request, StreamObserver<CheckReply> observer) {
-    Answers.send(
-        observer, "Check", () -> examined(request, () -> CheckSource.whole(access.groups())));
+    Responses.send(
+        observer, "Check", () -> examined(request, () -> FsckSource.whole(access.groups())));
   }
 
   @Override
   public void checkContents(CheckContentsRequest request, StreamObserver<CheckReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "CheckContents",
         () -> examined(request.getPart(), () -> contents(request.getWithoutList())));
   }
 
-  private CheckReply examined(CheckRequest part, Supplier<Readings.Source<CheckReply>> begin) {
-    MayWait.here();
+  private CheckReply examined(CheckRequest part, Supplier<ServerCursors.Source<CheckReply>> begin) {
+    BlockingPolicy.here();
     GroupReplica root = access.root();
     var _ = access.admin();
     return calls.work(root, () -> checks.part(part.getReading(), part.getNumber(), begin));
   }
 
-  private CheckSource contents(List<String> without) {
+  private FsckSource contents(List<String> without) {
     Set<Integer> absent = new HashSet<>();
     for (String name : without) {
       List<Integer> meant =
@@ -238,13 +239,13 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
               .map(Node::id)
               .toList();
       if (meant.isEmpty()) {
-        throw Translation.invalid(
-            Translation.shown(name)
+        throw RequestMapper.invalid(
+            RequestMapper.shown(name)
                 + " is no storage node, nor site/SITE with one: skerry node list");
       }
       absent.addAll(meant);
     }
-    return CheckSource.contents(access.groups(), absent);
+    return FsckSource.contents(access.groups(), absent);
   }
 
   /// Lets go of what is being read.

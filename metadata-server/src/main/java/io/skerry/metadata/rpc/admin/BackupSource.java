@@ -1,20 +1,20 @@
 package io.skerry.metadata.rpc.admin;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.skerry.metadata.backup.BackupHead;
-import io.skerry.metadata.backup.BackupReading;
+import io.skerry.metadata.backup.BackupHeader;
+import io.skerry.metadata.backup.BackupScan;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
-import io.skerry.metadata.group.Groups;
+import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupHolds;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.proto.rpc.ReadBackupReply;
@@ -24,23 +24,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A backup as its reader gets it.
-record BackupSource(BackupReading reading) implements Readings.Source<ReadBackupReply> {
+record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBackupReply> {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /// Begins a backup of all groups as of now. Its key is wrapped by the master key that wraps what
   /// it has.
-  static BackupSource begin(Groups groups, KeyRing keys, ClusterIdentity cluster, Backup backup) {
-    List<BackupReading.Source> sources = sources(groups, cluster, backup.id());
+  static BackupSource begin(
+      LocalGroups groups, KeyRing keys, ClusterIdentity cluster, Backup backup) {
+    List<BackupScan.Source> sources = sources(groups, cluster, backup.id());
     boolean complete = false;
     try {
       View root = sources.get(sources.size() - 1).rows();
       int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
       if (last != sources.size() - 1) {
-        throw new Failure(ErrorCode.RETRY, "group " + last + " has just been made");
+        throw new RpcException(ErrorCode.RETRY, "group " + last + " has just been made");
       }
       byte[] key = KeyWrap.newKey(RANDOM);
-      BackupHead head =
-          new BackupHead(
+      BackupHeader head =
+          new BackupHeader(
               backup.id(),
               cluster.cluster(),
               cluster.incarnation(),
@@ -49,7 +50,7 @@ record BackupSource(BackupReading reading) implements Readings.Source<ReadBackup
               keys.master(root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE)).wrap(key));
       requireKeys(sources, root);
       complete = true;
-      return new BackupSource(new BackupReading(head, key, sources));
+      return new BackupSource(new BackupScan(head, key, sources));
     } finally {
       if (!complete) {
         sources.forEach(source -> source.rows().close());
@@ -59,29 +60,30 @@ record BackupSource(BackupReading reading) implements Readings.Source<ReadBackup
 
   /// Data groups were looked at before group 0: a key may have been dropped in between that wraps
   /// file keys there.
-  private static void requireKeys(List<BackupReading.Source> sources, View root) {
+  private static void requireKeys(List<BackupScan.Source> sources, View root) {
     for (Namespace namespace : root.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (RewrapFileKeys.lacksKey(root, sources.get(namespace.group() - 1).rows(), namespace)) {
-        throw new Failure(ErrorCode.RETRY, "the key of /" + namespace.name() + " is being changed");
+        throw new RpcException(
+            ErrorCode.RETRY, "the key of /" + namespace.name() + " is being changed");
       }
     }
   }
 
   /// Data groups first, each after it has begun to hold what dies.
-  private static List<BackupReading.Source> sources(
-      Groups groups, ClusterIdentity cluster, long backup) {
+  private static List<BackupScan.Source> sources(
+      LocalGroups groups, ClusterIdentity cluster, long backup) {
     List<GroupReplica> ordered = new ArrayList<>(groups.data());
     ordered.add(groups.root());
-    List<BackupReading.Source> sources = new ArrayList<>();
+    List<BackupScan.Source> sources = new ArrayList<>();
     boolean complete = false;
     try {
       for (GroupReplica replica : ordered) {
         GroupIdentity identity =
             new GroupIdentity(cluster.cluster(), replica.group(), cluster.incarnation());
-        View view = Readings.view(replica);
-        sources.add(new BackupReading.Source(identity, view));
+        View view = ServerCursors.view(replica);
+        sources.add(new BackupScan.Source(identity, view));
         if (replica.group() != groups.root().group() && !holds(view, backup)) {
-          throw new Failure(
+          throw new RpcException(
               ErrorCode.RETRY, "group " + replica.group() + " does not know of the backup yet");
         }
       }
@@ -95,7 +97,7 @@ record BackupSource(BackupReading reading) implements Readings.Source<ReadBackup
   }
 
   private static boolean holds(View view, long backup) {
-    return view.get(BackupHolds.only()).stream()
+    return view.get(BackupPins.only()).stream()
         .flatMap(row -> row.holds().stream())
         .anyMatch(hold -> hold.backup() == backup);
   }

@@ -7,26 +7,26 @@ import io.skerry.metadata.command.cluster.FinalizeUpgrade;
 import io.skerry.metadata.command.identity.CreateUser;
 import io.skerry.metadata.command.identity.CreateUserGroup;
 import io.skerry.metadata.command.identity.RevokeUser;
-import io.skerry.metadata.command.identity.SetActing;
+import io.skerry.metadata.command.identity.SetImpersonation;
 import io.skerry.metadata.command.identity.SetUserGroups;
-import io.skerry.metadata.group.Adoption;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.ImportedNamespaces;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.auth.Access;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rpc.identity.Tokens;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rpc.identity.JoinTokenIssuer;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
@@ -78,25 +78,29 @@ import java.util.function.Supplier;
 
 /// Administration over the wire, answered by the leader of group 0.
 public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImplBase {
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Tokens tokens;
+  private final JoinTokenIssuer tokens;
   private final Sight sight;
   private final NodeCalls nodes;
   private final JobCalls jobs;
   private final NamespaceAdministration namespaces;
 
   /// What the leader of group 0 sees of the cluster.
-  public record Sight(Voters voters, NodeLedger ledger, HealthCheck health, Adoption adoption) {}
+  public record Sight(
+      AdvertisedServers voters,
+      HeartbeatTracker ledger,
+      HealthCheck health,
+      ImportedNamespaces adoption) {}
 
   public ClusterHandlers(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Sight sight) {
+      RequestResolver access, GroupCalls calls, Mutations mutations, KeyRing keys, Sight sight) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
     this.sight = sight;
-    this.tokens = new Tokens(access, mutations, keys, sight.voters());
+    this.tokens = new JoinTokenIssuer(access, mutations, keys, sight.voters());
     this.nodes = new NodeCalls(access, mutations, sight.ledger());
     this.jobs = new JobCalls(access, mutations);
     this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
@@ -139,7 +143,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         observer,
         "WhoAmI",
         rows -> {
-          PeerIdentity identity = Access.identity();
+          PeerIdentity identity = RequestResolver.identity();
           UserInfo user =
               rows.user(identity.name())
                   .map(row -> ClusterReplies.user(row, identity.role().word(), rows))
@@ -151,21 +155,22 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   /// Answered by any server from what it knows, since it is asked for who cannot find the others.
   @Override
   public void listServers(ListServersRequest request, StreamObserver<ListServersReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ListServers",
         () ->
             ListServersReply.newBuilder()
-                .setServers(Voters.serverList(sight.voters().peers()))
+                .setServers(AdvertisedServers.serverList(sight.voters().peers()))
                 .build());
   }
 
-  private <R> void tell(StreamObserver<R> observer, String call, Function<RootRows, R> answer) {
-    Answers.send(observer, call, () -> answer.apply(rows()));
+  private <R> void tell(
+      StreamObserver<R> observer, String call, Function<RootGroupSnapshot, R> response) {
+    Responses.send(observer, call, () -> response.apply(rows()));
   }
 
   /// The rows of group 0 as of now, for a caller who is known.
-  private RootRows rows() {
+  private RootGroupSnapshot rows() {
     GroupReplica root = access.root();
     access.caller();
     calls.read(root, view -> view.index());
@@ -198,7 +203,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   @Override
   public void recode(RecodeRequest request, StreamObserver<RecodeReply> observer) {
     String what = request.getNamespace() + (request.getStop() ? " stop" : "");
-    change(observer, "Recode", what, () -> namespaces.recode(request));
+    change(observer, "Recode", what, () -> namespaces.transcode(request));
   }
 
   @Override
@@ -229,10 +234,10 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         new UserCall("SetActing", request.getName(), ranges),
         request.getId(),
         caller ->
-            new SetActing(
+            new SetImpersonation(
                 caller,
                 request.getName(),
-                request.getRangesList().stream().map(Translation::range).toList()));
+                request.getRangesList().stream().map(RequestMapper::range).toList()));
   }
 
   @Override
@@ -260,7 +265,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         () -> {
           GroupReplica root = access.root();
           Caller caller = access.admin();
-          Translation.name(name);
+          RequestMapper.name(name);
           mutations.submit(root, caller, id, command.apply(caller));
           return UserReply.newBuilder()
               .setUser(ClusterReplies.user(row(root, User.key(name)), "", access.rows()))
@@ -277,7 +282,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         () -> {
           GroupReplica root = access.root();
           Caller caller = access.admin();
-          Translation.name(request.getName());
+          RequestMapper.name(request.getName());
           CreateUserGroup command =
               new CreateUserGroup(caller, request.getName(), request.getGid());
           mutations.submit(root, caller, request.getId(), command);
@@ -349,17 +354,17 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private <R extends Row> R row(GroupReplica root, RowKey<R> key) {
     return calls
         .readApplied(root, view -> view.get(key))
-        .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
+        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
   }
 
   /// Makes a change of the cluster and writes who asked for it and what came of it.
   private static <R> void change(
       StreamObserver<R> observer, String call, String what, Supplier<R> body) {
-    Answers.send(observer, call, () -> Audit.change(call + ' ' + what, body));
+    Responses.send(observer, call, () -> Audit.change(call + ' ' + what, body));
   }
 
   private UpgradeReply upgradeStatus() {
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     return UpgradeReply.newBuilder()
         .setFormatLevel(rows.formatLevel())
         .putAllSupported(sight.ledger().formatLevels(rows.nodes()))

@@ -1,10 +1,10 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.policy.GrantRole;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -14,8 +14,8 @@ import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.GroupInfo;
@@ -40,7 +40,10 @@ final class ClusterReplies {
   private ClusterReplies() {}
 
   static DescribeClusterReply cluster(
-      RootRows rows, List<GroupReplica> replicas, Voters voters, NodeLedger ledger) {
+      RootGroupSnapshot rows,
+      List<GroupReplica> replicas,
+      AdvertisedServers voters,
+      HeartbeatTracker ledger) {
     DescribeClusterReply.Builder reply =
         DescribeClusterReply.newBuilder()
             .setCluster(voters.cluster())
@@ -69,7 +72,7 @@ final class ClusterReplies {
         PlacementGroupInfo.newBuilder()
             .setPg(group.id())
             .setEpoch(group.epoch())
-            .setCopies(group.copies())
+            .setCopies(group.replicas())
             .setStripe(group.stripe());
     for (PlacementGroup.Member member : group.members()) {
       info.addNodes(member.node()).addStates(member.state().name().toLowerCase(Locale.ROOT));
@@ -77,7 +80,7 @@ final class ClusterReplies {
     return info.build();
   }
 
-  private static NodeInfo node(NodeLedger.Voter voter, String duty) {
+  private static NodeInfo node(HeartbeatTracker.Voter voter, String duty) {
     Peer peer = voter.peer();
     return NodeInfo.newBuilder()
         .setName(peer.name())
@@ -91,7 +94,7 @@ final class ClusterReplies {
         .build();
   }
 
-  private static String duty(Peer peer, List<GroupReplica> replicas, RootRows rows) {
+  private static String duty(Peer peer, List<GroupReplica> replicas, RootGroupSnapshot rows) {
     if (!peer.wanted()) {
       return "leaving";
     }
@@ -103,7 +106,7 @@ final class ClusterReplies {
     return everywhere ? there : "joining";
   }
 
-  static NodeInfo node(Node node, NodeLedger ledger) {
+  static NodeInfo node(Node node, HeartbeatTracker ledger) {
     Node.Space space = ledger.space(node.id()).orElse(node.space());
     return NodeInfo.newBuilder()
         .setNode(node.id())
@@ -120,7 +123,7 @@ final class ClusterReplies {
         .build();
   }
 
-  private static String duty(Node node, NodeLedger ledger) {
+  private static String duty(Node node, HeartbeatTracker ledger) {
     boolean away = node.duty() == Node.Duty.SERVING && !ledger.absence(node.id()).isZero();
     return away ? "maintenance" : node.duty().name().toLowerCase(Locale.ROOT);
   }
@@ -129,8 +132,8 @@ final class ClusterReplies {
     HealthReply.Builder reply =
         HealthReply.newBuilder()
             .setStatus(report.status().name().toLowerCase(Locale.ROOT))
-            .setDebts(report.debts())
-            .setDivergent(report.divergent())
+            .setDebts(report.missingReplicas())
+            .setDivergent(report.inconsistent())
             .addAllActivities(report.activities())
             .addAllWarnings(report.warnings());
     for (HealthProblem problem : report.problems()) {
@@ -144,7 +147,7 @@ final class ClusterReplies {
     return reply.build();
   }
 
-  static NamespaceInfo namespace(Namespace namespace, RootRows rows) {
+  static NamespaceInfo namespace(Namespace namespace, RootGroupSnapshot rows) {
     NamespaceInfo.Builder info = NamespaceInfo.newBuilder();
     namespace
         .policy()
@@ -162,15 +165,15 @@ final class ClusterReplies {
         .setGroup(rows.groupName(namespace.gid()))
         .setMode(namespace.mode())
         .setMetadataGroup(namespace.group())
-        .setCopies(namespace.policy().copies())
-        .setMinCopies(namespace.policy().minCopies())
+        .setCopies(namespace.policy().replicas())
+        .setMinCopies(namespace.policy().minReplicas())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
         .setInlineBytes(namespace.policy().inlineBytes())
         .setHomeSite(namespace.homeSite())
         .addAllVoters(rows.metadataGroup(namespace.group()).voters())
         .addAllRoles(roles(namespace, rows))
-        .addAllSites(namespace.policy().sites().ofCopies())
+        .addAllSites(namespace.policy().sites().ofReplicas())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
         .setTrashSeconds(namespace.trashSeconds())
@@ -178,7 +181,7 @@ final class ClusterReplies {
         .build();
   }
 
-  private static List<RoleGrant> roles(Namespace namespace, RootRows rows) {
+  private static List<RoleGrant> roles(Namespace namespace, RootGroupSnapshot rows) {
     Roles roles = namespace.roles().withUser(namespace.uid(), NamespaceRole.OWNER);
     List<RoleGrant> all = new ArrayList<>();
     roles.users().forEach((uid, role) -> all.add(grant(GrantRole.USER + rows.userName(uid), role)));
@@ -194,7 +197,7 @@ final class ClusterReplies {
   }
 
   /// @param role what the caller's certificate says, or empty
-  static UserInfo user(User user, String role, RootRows rows) {
+  static UserInfo user(User user, String role, RootGroupSnapshot rows) {
     return UserInfo.newBuilder()
         .setName(user.name())
         .setUid(user.uid())
@@ -203,7 +206,7 @@ final class ClusterReplies {
         .addAllGroups(user.groups().stream().map(rows::groupName).toList())
         .setRole(role)
         .setRevokedAtMillis(user.revokedAtMillis())
-        .addAllActsFor(user.actsFor().stream().map(Translation::range).toList())
+        .addAllActsFor(user.actsFor().stream().map(RequestMapper::range).toList())
         .build();
   }
 
@@ -212,13 +215,13 @@ final class ClusterReplies {
     return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.word()).build();
   }
 
-  static ListUsersReply users(RootRows rows) {
+  static ListUsersReply users(RootGroupSnapshot rows) {
     ListUsersReply.Builder reply = ListUsersReply.newBuilder();
     rows.users().forEach(user -> reply.addUsers(user(user, "", rows)));
     return reply.build();
   }
 
-  static ListGroupsReply groups(RootRows rows) {
+  static ListGroupsReply groups(RootGroupSnapshot rows) {
     ListGroupsReply.Builder reply = ListGroupsReply.newBuilder();
     rows.userGroups().forEach(group -> reply.addGroups(group(group)));
     return reply.build();

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.cluster.PauseJob;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.JobInfo;
 import io.skerry.proto.rpc.ListJobsReply;
@@ -16,16 +16,16 @@ import java.time.Duration;
 
 /// What runs in the background, and how administrators stop it for a while.
 final class JobCalls {
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
 
-  JobCalls(Access access, Mutations mutations) {
+  JobCalls(RequestResolver access, Mutations mutations) {
     this.access = access;
     this.mutations = mutations;
   }
 
   ListJobsReply list() {
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     ListJobsReply.Builder reply = ListJobsReply.newBuilder();
     for (Job job : Job.values()) {
       Duration left = rows.pause(job, mutations.nowMillis());
@@ -45,7 +45,7 @@ final class JobCalls {
         Job.ofWord(request.getJob())
             .orElseThrow(
                 () ->
-                    new Failure(
+                    new RpcException(
                         ErrorCode.NOT_FOUND,
                         "no job \"" + request.getJob() + "\"; see: skerry job list"));
     Duration pause = Duration.ofMillis(request.getMillis());

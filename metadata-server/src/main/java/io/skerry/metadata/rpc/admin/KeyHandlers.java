@@ -4,15 +4,15 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.keys.EraseNamespaceKeys;
 import io.skerry.metadata.command.keys.RotateNamespaceKey;
-import io.skerry.metadata.group.RootRows;
-import io.skerry.metadata.maintenance.rekey.KeyProgress;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.maintenance.rekey.RewrapProgress;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.rpc.Answers;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.auth.Access;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
@@ -30,13 +30,13 @@ import java.util.function.Function;
 
 /// Keys of namespaces over the wire, for administrators only.
 public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final NamespaceAdministration namespaces;
-  private final MasterRotation master;
+  private final MasterKeyRotation master;
 
   public KeyHandlers(
-      Access access,
+      RequestResolver access,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
@@ -44,18 +44,18 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
     this.access = access;
     this.calls = calls;
     this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
-    this.master = new MasterRotation(access, calls, mutations, keys, sight.ledger()::voters);
+    this.master = new MasterKeyRotation(access, calls, mutations, keys, sight.ledger()::voters);
   }
 
   @Override
   public void listKeys(ListKeysRequest request, StreamObserver<ListKeysReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ListKeys",
         () -> {
           var _ = access.admin();
           var _ = calls.read(access.root(), view -> view.index());
-          RootRows rows = access.rows();
+          RootGroupSnapshot rows = access.rows();
           ListKeysReply.Builder reply = ListKeysReply.newBuilder();
           rows.namespaces().forEach(row -> reply.addNamespaces(message(row, rows)));
           return reply.setMaster(master.info(rows)).build();
@@ -65,13 +65,13 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
   @Override
   public void rotateMasterKey(
       RotateMasterKeyRequest request, StreamObserver<MasterKeyReply> observer) {
-    Answers.send(observer, "RotateMasterKey", () -> master.rotate(request));
+    Responses.send(observer, "RotateMasterKey", () -> master.rotate(request));
   }
 
   @Override
   public void rotateNamespaceKey(
       RotateNamespaceKeyRequest request, StreamObserver<NamespaceKeyReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "RotateNamespaceKey",
         () -> {
@@ -88,7 +88,7 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
   @Override
   public void eraseNamespaceKeys(
       EraseNamespaceKeysRequest request, StreamObserver<EraseNamespaceKeysReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "EraseNamespaceKeys",
         () -> {
@@ -100,7 +100,7 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
                       new EraseNamespaceKeys(
                           caller, request.getNamespace(), request.getConfirmation()));
           EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
-          RootRows rows = access.rows();
+          RootGroupSnapshot rows = access.rows();
           rows.backups().forEach(row -> reply.addBackups(BackupHandlers.message(row)));
           rows.peersEver().stream()
               .filter(Peer::present)
@@ -114,7 +114,7 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
     return Audit.change(what, () -> namespaces.change(id, command));
   }
 
-  private NamespaceKeyInfo message(Namespace namespace, RootRows rows) {
+  private NamespaceKeyInfo message(Namespace namespace, RootGroupSnapshot rows) {
     long former =
         rows.formerKeys().stream()
             .filter(key -> key.namespace() == namespace.id() && !key.destroyed())
@@ -124,7 +124,7 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
         .setVersion(namespace.keyVersion())
         .setErased(namespace.erased())
         .setFormer((int) former)
-        .setPercent(KeyProgress.of(namespace, access.groups()).percent())
+        .setPercent(RewrapProgress.of(namespace, access.groups()).percent())
         .build();
   }
 }

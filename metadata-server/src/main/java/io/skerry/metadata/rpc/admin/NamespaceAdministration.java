@@ -1,25 +1,25 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.erasure.Recoding;
-import io.skerry.metadata.command.erasure.StartRecoding;
-import io.skerry.metadata.command.erasure.StopRecoding;
+import io.skerry.metadata.command.erasure.StartTranscode;
+import io.skerry.metadata.command.erasure.StopTranscode;
+import io.skerry.metadata.command.erasure.Transcode;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.UpdateNamespace;
-import io.skerry.metadata.group.Adoption;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.ImportedNamespaces;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -32,13 +32,13 @@ import io.skerry.proto.rpc.RecodeReply;
 import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,16 +49,20 @@ import org.slf4j.LoggerFactory;
 /// the namespace has heard of it when the caller gets his answer.
 final class NamespaceAdministration {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceAdministration.class);
-  private static final Duration ADOPTION_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(3);
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final Adoption adoption;
+  private final ImportedNamespaces adoption;
 
   NamespaceAdministration(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Adoption adoption) {
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      ImportedNamespaces adoption) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -67,7 +71,7 @@ final class NamespaceAdministration {
   }
 
   /// @param seen who could found a group for it
-  NamespaceReply create(CreateNamespaceRequest request, Electorate seen) {
+  NamespaceReply create(CreateNamespaceRequest request, VoterLiveness seen) {
     NamespaceInfo wish = request.getNamespace();
     Namespace.Policy policy =
         new Namespace.Policy(
@@ -78,17 +82,17 @@ final class NamespaceAdministration {
             wish.hasInlineBytes() ? wish.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
             wish.hasCompression() ? compression(wish.getCompression()) : Compression.ZSTD,
             Optional.empty(),
-            new SiteCopies(wish.getSitesList()));
+            new SiteReplicas(wish.getSitesList()));
     return changed(
         request.getId(),
         caller -> {
-          Translation.name(wish.getName());
+          RequestMapper.name(wish.getName());
           return new CreateNamespace(
               caller,
               wish.getName(),
               wish.getOwner(),
               wish.getGroup(),
-              Translation.mode(wish.getMode()),
+              RequestMapper.mode(wish.getMode()),
               policy,
               newKey(),
               request.getOwnGroup() ? Optional.of(seen) : Optional.empty());
@@ -97,7 +101,7 @@ final class NamespaceAdministration {
 
   /// All of them, and how much of each lies in fragments.
   ListNamespacesReply list() {
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     for (Namespace row : rows.namespaces()) {
       reply.addNamespaces(
@@ -123,11 +127,11 @@ final class NamespaceAdministration {
 
   /// A new key for a namespace, wrapped by the master key of now.
   WrappedKey newKey() {
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
   }
 
-  NamespaceReply update(UpdateNamespaceRequest request, Electorate liveness) {
+  NamespaceReply update(UpdateNamespaceRequest request, VoterLiveness liveness) {
     return changed(
         request.getId(),
         caller ->
@@ -139,11 +143,11 @@ final class NamespaceAdministration {
     return new NamespaceUpdate(
         field(patch.hasReplicas(), patch.getReplicas()),
         field(patch.hasMinReplicas(), patch.getMinReplicas()),
-        field(patch.hasSites(), new SiteCopies(patch.getSites().getNamesList())),
+        field(patch.hasSites(), new SiteReplicas(patch.getSites().getNamesList())),
         field(!patch.getErasureCoding().isEmpty(), patch.getErasureCoding())
             .map(NamespaceAdministration::erasureCoding),
         field(patch.hasErasureCodingAfterSeconds(), patch.getErasureCodingAfterSeconds())
-            .map(seconds -> Duration.ofSeconds(Translation.size(seconds))),
+            .map(seconds -> Duration.ofSeconds(RequestMapper.size(seconds))),
         field(patch.hasCompression(), patch.getCompression())
             .map(NamespaceAdministration::compression),
         field(patch.hasInlineThreshold(), patch.getInlineThreshold()),
@@ -159,33 +163,34 @@ final class NamespaceAdministration {
     return present ? Optional.of(value) : Optional.empty();
   }
 
-  private static Coding erasureCoding(String scheme) {
-    return Coding.parse(scheme)
-        .orElseThrow(() -> Translation.invalid("invalid erasure coding scheme"));
+  private static ErasureScheme erasureCoding(String scheme) {
+    return ErasureScheme.parse(scheme)
+        .orElseThrow(() -> RequestMapper.invalid("invalid erasure coding scheme"));
   }
 
   /// Gives a role; the only change that takes no administrator.
   NamespaceReply grant(GrantRoleRequest request) {
     GroupReplica root = access.root();
-    Caller caller = Access.identity().role() == Role.USER ? access.caller() : access.admin();
+    Caller caller =
+        RequestResolver.identity().role() == Role.USER ? access.caller() : access.admin();
     NamespaceRole role =
         NamespaceRole.ofNumber(request.getGrant().getRole())
-            .orElseThrow(() -> Translation.invalid("this server knows no such role"));
+            .orElseThrow(() -> RequestMapper.invalid("this server knows no such role"));
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
   }
 
   /// Starts or stops recoding, as the leader of the namespace's own group.
-  RecodeReply recode(RecodeRequest request) {
+  RecodeReply transcode(RecodeRequest request) {
     Caller caller = access.admin();
-    Access.Place place = access.place(request.getNamespace());
-    Recoding recoding =
-        Recoding.of(access.confirmed().namespace(request.getNamespace()).orElseThrow());
+    RequestResolver.Place place = access.place(request.getNamespace());
+    Transcode transcode =
+        Transcode.of(access.confirmed().namespace(request.getNamespace()).orElseThrow());
     Command command =
         request.getStop()
-            ? new StopRecoding(caller, recoding)
-            : new StartRecoding(caller, recoding);
+            ? new StopTranscode(caller, transcode)
+            : new StartTranscode(caller, transcode);
     long bytes = mutations.submit(place.replica(), caller, request.getId(), command).id();
     return RecodeReply.newBuilder().setBytes(bytes).build();
   }
@@ -194,7 +199,7 @@ final class NamespaceAdministration {
     return Compression.ofNumber(number)
         .orElseThrow(
             () ->
-                new Failure(
+                new RpcException(
                     ErrorCode.INVALID_ARGUMENT,
                     "this server knows no compression " + Integer.toUnsignedString(number)));
   }
@@ -222,9 +227,9 @@ final class NamespaceAdministration {
     Namespace namespace =
         calls
             .readApplied(root, view -> view.get(Namespace.key((int) changed)))
-            .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
     GroupReplica replica = access.groups().all().get(namespace.group());
-    if (!adoption.awaitAdopted(replica, namespace, ADOPTION_PATIENCE)) {
+    if (!adoption.awaitAdopted(replica, namespace, ADOPTION_TIMEOUT)) {
       LOG.atWarn().addKeyValue("namespace", namespace.name()).log("namespace is not adopted yet");
     }
     return namespace;

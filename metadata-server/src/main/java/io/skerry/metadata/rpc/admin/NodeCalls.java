@@ -1,23 +1,23 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.cluster.MaintainNode;
 import io.skerry.metadata.command.cluster.RemoveNode;
-import io.skerry.metadata.command.cluster.RevokeNewcomer;
 import io.skerry.metadata.command.cluster.RevokeNode;
 import io.skerry.metadata.command.cluster.RevokePeerTokens;
-import io.skerry.metadata.command.cluster.SetNodeDuty;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
-import io.skerry.metadata.membership.NodeLedger;
-import io.skerry.metadata.model.Debt;
+import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
+import io.skerry.metadata.command.cluster.SetNodeAdminState;
+import io.skerry.metadata.command.cluster.StartNodeMaintenance;
+import io.skerry.metadata.maintenance.repair.RepairState;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.NodeReply;
@@ -33,18 +33,18 @@ import java.util.function.Predicate;
 /// What administrators do with servers: drain, maintain and resume storage nodes, say which
 /// metadata servers vote, revoke certificates, remove.
 final class NodeCalls {
-  private static final Duration COPIES_PATIENCE = Duration.ofSeconds(5);
-  private static final Duration COPIES_POLL = Duration.ofMillis(100);
+  private static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration REPLICAS_POLL = Duration.ofMillis(100);
 
   /// More than what is on its way to last copies at any moment.
-  private static final int OWED_MAX = 1_000;
+  private static final int MAX_OWED = 1_000;
 
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
-  private final NodeLedger ledger;
+  private final HeartbeatTracker ledger;
   private final PeerAdministration peers;
 
-  NodeCalls(Access access, Mutations mutations, NodeLedger ledger) {
+  NodeCalls(RequestResolver access, Mutations mutations, HeartbeatTracker ledger) {
     this.access = access;
     this.mutations = mutations;
     this.ledger = ledger;
@@ -52,7 +52,7 @@ final class NodeCalls {
   }
 
   /// The metadata servers as they are seen here.
-  Electorate electorate() {
+  VoterLiveness electorate() {
     return peers.seen();
   }
 
@@ -69,38 +69,39 @@ final class NodeCalls {
     Caller caller = access.admin();
     Node node = node(request.getName());
     Duration away = Duration.ofMillis(request.getAwayMillis());
-    awaitOtherCopies(node);
-    submit(root, caller, request, new MaintainNode(node.id(), away, mutations.nowMillis()));
+    awaitOtherReplicas(node);
+    submit(root, caller, request, new StartNodeMaintenance(node.id(), away, mutations.nowMillis()));
     return reply(node, groupsOf(node).size());
   }
 
   /// A node that was away itself may still fetch what it missed: without this one that would have
   /// one copy. What has just been written has its last copy within moments, and is waited for.
-  private void awaitOtherCopies(Node node) {
+  private void awaitOtherReplicas(Node node) {
     List<PlacementGroup> own = groupsOf(node);
     List<PlacementGroup> shared =
         access.rows().placementGroups().stream()
             .filter(group -> own.stream().anyMatch(group::sharesChunks))
             .toList();
     List<GroupReplica> data = access.groups().data();
-    if (RepairFacts.of(data, facts -> facts.differingBeside(node.id(), shared))) {
-      throw new Failure(
+    if (RepairState.of(data, facts -> facts.differingBeside(node.id(), shared))) {
+      throw new RpcException(
           ErrorCode.NOT_PERMITTED,
           "Other storage nodes may lack what %s has; wait until skerry health is ok"
               .formatted(node.name()));
     }
-    long end = System.nanoTime() + COPIES_PATIENCE.toNanos();
-    List<Debt> owed = RepairFacts.of(data, facts -> facts.owedBeside(node.id(), shared, OWED_MAX));
+    long end = System.nanoTime() + REPLICAS_TIMEOUT.toNanos();
+    List<MissingReplica> owed =
+        RepairState.of(data, facts -> facts.owedBeside(node.id(), shared, MAX_OWED));
     while (!owed.isEmpty()) {
-      if (owed.size() == OWED_MAX || System.nanoTime() - end > 0) {
-        throw new Failure(
+      if (owed.size() == MAX_OWED || System.nanoTime() - end > 0) {
+        throw new RpcException(
             ErrorCode.NOT_PERMITTED,
             "Other storage nodes still fetch copies of what %s has; wait until skerry health is ok"
                 .formatted(node.name()));
       }
-      LockSupport.parkNanos(COPIES_POLL.toNanos());
-      List<Debt> before = owed;
-      owed = RepairFacts.of(data, facts -> facts.stillOwed(before));
+      LockSupport.parkNanos(REPLICAS_POLL.toNanos());
+      List<MissingReplica> before = owed;
+      owed = RepairState.of(data, facts -> facts.stillOwed(before));
     }
   }
 
@@ -108,7 +109,7 @@ final class NodeCalls {
     GroupReplica root = access.root();
     Caller caller = access.admin();
     Node node = node(request.getName());
-    submit(root, caller, request, new SetNodeDuty(node.id(), duty));
+    submit(root, caller, request, new SetNodeAdminState(node.id(), duty));
     return reply(node.withDuty(duty), groupsOf(node).size());
   }
 
@@ -124,7 +125,7 @@ final class NodeCalls {
       return revoked(request, "");
     }
     if (access.rows().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
-      Command command = new RevokeNewcomer(request.getName());
+      Command command = new RevokeUnregisteredNode(request.getName());
       boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
       return revoked(request, removed ? "removed" : "");
     }
@@ -150,7 +151,7 @@ final class NodeCalls {
     Node node = anyNode(request.getName());
     List<PlacementGroup> groups = groupsOf(node);
     List<Integer> unneeded =
-        RepairFacts.of(
+        RepairState.of(
             access.groups().data(),
             facts ->
                 groups.stream()
@@ -168,9 +169,9 @@ final class NodeCalls {
 
   private void refuseLoss(Node node, List<PlacementGroup> needed) {
     long lost =
-        RepairFacts.of(access.groups().data(), facts -> facts.lastCopiesOn(node.id(), needed));
+        RepairState.of(access.groups().data(), facts -> facts.lastReplicasOn(node.id(), needed));
     if (lost > 0) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.NOT_PERMITTED,
           ("%d chunks would lose their last copy with node %s; start it once more, or delete files"
                   + " and release the backups that hold them: skerry fsck --contents names these"
@@ -197,7 +198,7 @@ final class NodeCalls {
                     .findFirst())
         .orElseThrow(
             () ->
-                new Failure(
+                new RpcException(
                     ErrorCode.NOT_FOUND,
                     "no %s \"%s\"; see: skerry node list".formatted(what, name)));
   }

@@ -3,11 +3,11 @@ package io.skerry.metadata.rpc.admin;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RemovePeer;
 import io.skerry.metadata.command.cluster.SetPeerVote;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.rpc.auth.Access;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.NodeReply;
@@ -17,11 +17,11 @@ import java.util.List;
 
 /// Takes a metadata server out of the cluster, or its vote, if the others can do without it.
 final class PeerAdministration {
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
-  private final NodeLedger ledger;
+  private final HeartbeatTracker ledger;
 
-  PeerAdministration(Access access, Mutations mutations, NodeLedger ledger) {
+  PeerAdministration(RequestResolver access, Mutations mutations, HeartbeatTracker ledger) {
     this.access = access;
     this.mutations = mutations;
     this.ledger = ledger;
@@ -44,17 +44,17 @@ final class PeerAdministration {
         .build();
   }
 
-  Electorate seen() {
+  VoterLiveness seen() {
     List<String> up =
-        ledger.voters().stream().filter(ledger::running).map(NodeLedger.Voter::name).toList();
-    return new Electorate(up, votersEverywhere());
+        ledger.voters().stream().filter(ledger::running).map(HeartbeatTracker.Voter::name).toList();
+    return new VoterLiveness(up, votersEverywhere());
   }
 
   /// Those that vote in every group, as far as it is known here. Groups that may have voters of
   /// their own see to their majorities themselves.
   private List<String> votersEverywhere() {
     return ledger.voters().stream()
-        .map(NodeLedger.Voter::peer)
+        .map(HeartbeatTracker.Voter::peer)
         .filter(
             peer ->
                 peer.votes()

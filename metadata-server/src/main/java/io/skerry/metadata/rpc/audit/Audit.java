@@ -9,9 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.skerry.daemon.config.AuditLevel;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Glance;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.EventLoopStat;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
@@ -19,10 +19,10 @@ import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.UnreadableRequests;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,16 +66,20 @@ public final class Audit implements ServerInterceptor {
 
   /// Makes a change of the cluster for the caller, and writes what came of it.
   public static <R> R change(String what, Supplier<R> body) {
-    PeerIdentity identity = Access.identity();
+    PeerIdentity identity = RequestResolver.identity();
     try {
       R reply = body.get();
-      record(identity.principal(), what, Origin.address(), "done");
+      record(identity.principal(), what, RemoteAddressInterceptor.address(), "done");
       return reply;
-    } catch (Failure e) {
+    } catch (RpcException e) {
       boolean open = e.code() == ErrorCode.RETRY;
       if ((open || !e.code().retryable()) && identity.role() == Role.ADMIN) {
         String result = e.code() + ": " + e.getMessage();
-        record(identity.principal(), what, Origin.address(), open ? result + MAY_BE_DONE : result);
+        record(
+            identity.principal(),
+            what,
+            RemoteAddressInterceptor.address(),
+            open ? result + MAY_BE_DONE : result);
       }
       throw e;
     }
@@ -84,7 +88,7 @@ public final class Audit implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    Watched<A, B> watched = new Watched<>(call, caller(call) + behalf(headers));
+    Watched<A, B> watched = new Watched<>(call, caller(call) + impersonation(headers));
     ServerCall.Listener<A> listener = next.startCall(watched, headers);
     if (level == AuditLevel.ADMIN
         || !ON_FILES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
@@ -93,7 +97,7 @@ public final class Audit implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(A message) {
-        if (UnreadableRequests.request(message).orElse(null) instanceof Message request
+        if (MalformedRequests.request(message).orElse(null) instanceof Message request
             && (level == AuditLevel.ALL || AuditSubject.changes(request))) {
           watched.subject = AuditSubject.of(request);
         }
@@ -109,11 +113,11 @@ public final class Audit implements ServerInterceptor {
   }
 
   /// Whom the caller says it acts for.
-  private static String behalf(Metadata headers) {
-    byte @Nullable [] header = headers.get(Behalf.HEADER);
+  private static String impersonation(Metadata headers) {
+    byte @Nullable [] header = headers.get(Impersonation.HEADER);
     return header == null
         ? ""
-        : Behalf.parse(header).map(claim -> " for uid " + claim.uid()).orElse(" for nobody");
+        : Impersonation.parse(header).map(claim -> " for uid " + claim.uid()).orElse(" for nobody");
   }
 
   private static String caller(ServerCall<?, ?> call) {
@@ -153,11 +157,11 @@ public final class Audit implements ServerInterceptor {
         super.close(status, trailers);
         return;
       }
-      String why = Optional.ofNullable(status.getDescription()).orElse(code.name());
+      String reason = Optional.ofNullable(status.getDescription()).orElse(code.name());
       // Writing waits for whoever reads the log.
-      Glance.aside(
+      EventLoopStat.aside(
           () -> {
-            write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + why);
+            write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + reason);
             super.close(status, trailers);
           });
     }
@@ -172,7 +176,10 @@ public final class Audit implements ServerInterceptor {
       if (!written.getAndSet(true)) {
         String method = getMethodDescriptor().getFullMethodName();
         record(
-            who, subject == null ? method : method + ' ' + subject, Origin.of(delegate()), result);
+            who,
+            subject == null ? method : method + ' ' + subject,
+            RemoteAddressInterceptor.of(delegate()),
+            result);
       }
     }
   }

@@ -31,10 +31,10 @@ final class AuditSubject {
           "numbers");
 
   /// Of one value; a longer one loses its middle, so that it can push nothing else out of the line.
-  private static final int CHARACTERS_MAX = 2_048;
+  private static final int MAX_CHARACTERS = 2_048;
 
   /// A request with more values of one field is refused.
-  private static final int VALUES_MAX = 1_000;
+  private static final int MAX_VALUES = 1_000;
 
   private AuditSubject() {}
 
@@ -54,7 +54,7 @@ final class AuditSubject {
       String name = field.getKey().getName();
       List<?> values = field.getValue() instanceof List<?> many ? many : List.of(field.getValue());
       values.stream()
-          .limit(VALUES_MAX)
+          .limit(MAX_VALUES)
           .flatMap(value -> text(name, value).stream())
           .forEach(text -> words.add(name + '=' + shortened(text)));
     }
@@ -75,8 +75,8 @@ final class AuditSubject {
   }
 
   private static String shortened(String text) {
-    int half = CHARACTERS_MAX / 2;
-    return text.length() <= CHARACTERS_MAX
+    int half = MAX_CHARACTERS / 2;
+    return text.length() <= MAX_CHARACTERS
         ? text
         : text.substring(0, half) + "#..." + text.substring(text.length() - half);
   }

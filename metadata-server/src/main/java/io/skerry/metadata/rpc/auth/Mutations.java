@@ -1,15 +1,15 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.batch.ForeseenName;
 import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.Delegated;
 import io.skerry.proto.rpc.Foreseen;
@@ -36,8 +36,8 @@ public final class Mutations {
   /// @throws Failure if the command was rejected or refused
   public GroupCalls.Applied submit(
       GroupReplica replica, Caller caller, RequestId id, Command command) {
-    Scopes.requirePermitted(replica, command);
-    RequestKey request = Translation.request(id);
+    TokenScopeCheck.requirePermitted(replica, command);
+    RequestKey request = RequestMapper.request(id);
     GroupCalls.Applied applied =
         calls.submit(
             replica,
@@ -47,12 +47,12 @@ public final class Mutations {
   }
 
   /// Submits and answers the call when the command is applied, without a thread that waits.
-  public <R> void submit(Order order, Answers.Open<R> call, GroupCalls.Reply<R> reply) {
-    Scopes.requirePermitted(order.replica(), order.command());
-    if (!Scopes.harmless(order.command())) {
+  public <R> void submit(Order order, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
+    TokenScopeCheck.requirePermitted(order.replica(), order.command());
+    if (!TokenScopeCheck.harmless(order.command())) {
       order.place().require(order.caller(), NamespaceRole.WRITER);
     }
-    RequestKey request = Translation.request(order.id());
+    RequestKey request = RequestMapper.request(order.id());
     calls.submit(
         order.replica(),
         new Submission(
@@ -68,7 +68,7 @@ public final class Mutations {
   }
 
   /// Takes back what the sender has forgotten because of his change, and answers what he has noted.
-  private static Optional<ForeseenName> foreseen(
+  private static Optional<SelfInvalidatedName> foreseen(
       GroupReplica replica, Caller caller, RequestId id) {
     Foreseen told = id.getForeseen();
     long lease = told.getDelegationLease();
@@ -81,12 +81,14 @@ public final class Mutations {
     return told.getDirectory() == 0
         ? Optional.empty()
         : Optional.of(
-            new ForeseenName(
-                lease, Translation.inode(told.getDirectory()), Translation.name(told.getName())));
+            new SelfInvalidatedName(
+                lease,
+                RequestMapper.inode(told.getDirectory()),
+                RequestMapper.name(told.getName())));
   }
 
   /// What somebody asks to be done in a namespace.
-  public record Order(Access.Place place, Caller caller, RequestId id, Command command) {
+  public record Order(RequestResolver.Place place, Caller caller, RequestId id, Command command) {
     GroupReplica replica() {
       return place.replica();
     }

@@ -1,9 +1,9 @@
 package io.skerry.metadata.rpc.auth;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
-import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.RequestMapper;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 public final class PosixNames {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
-  private final Access access;
+  private final RequestResolver access;
 
-  public PosixNames(Access access) {
+  public PosixNames(RequestResolver access) {
     this.access = access;
   }
 
@@ -27,12 +27,12 @@ public final class PosixNames {
   }
 
   /// No name begins with a digit, and to miss one costs a question to the leader of group 0.
-  private int id(String name, String what, Function<RootRows, Optional<Integer>> lookup) {
+  private int id(String name, String what, Function<RootGroupSnapshot, Optional<Integer>> lookup) {
     if (NUMBER.matcher(name).matches()) {
       return Integer.parseInt(name);
     }
     return access
         .find(lookup)
-        .orElseThrow(() -> Translation.invalid("no " + what + " \"" + name + '"'));
+        .orElseThrow(() -> RequestMapper.invalid("no " + what + " \"" + name + '"'));
   }
 }

@@ -23,7 +23,7 @@ record ReadHandle(
   private static final byte FORMAT = 3;
   private static final byte FORMAT_OF_WRITERS = 5;
   private static final int FIXED_BYTES = 1 + 4 + 8 + 4 + 8 + 8 + 8;
-  private static final int PRINCIPAL_BYTES_MAX = 512;
+  private static final int MAX_PRINCIPAL_BYTES = 512;
 
   /// Format 3, or 5 of writers: tag, key version, incarnation, namespace, inode, version, expiry,
   /// principal; big-endian.
@@ -44,7 +44,7 @@ record ReadHandle(
   /// Empty if the bytes are no handle.
   static Optional<ReadHandle> parse(byte[] canonical) {
     int name = canonical.length - FIXED_BYTES;
-    if (name < 1 || name > PRINCIPAL_BYTES_MAX) {
+    if (name < 1 || name > MAX_PRINCIPAL_BYTES) {
       return Optional.empty();
     }
     byte format = canonical[0];

@@ -3,8 +3,8 @@ package io.skerry.metadata.rpc.auth;
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Glance;
+import io.skerry.metadata.rpc.EventLoopStat;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
@@ -159,7 +159,7 @@ public final class ReadHandles {
         claim.flatMap(
             read -> macs.stream().filter(m -> m.version() == read.keyVersion()).findFirst());
     if (secret.isPresent() && !keys.holds(secret.get())) {
-      Glance.notHere();
+      EventLoopStat.notHere();
     }
     if (secret.isEmpty() || !Macs.valid(keys.readHandleKey(secret.get()), bytes, mac)) {
       throw refused("was not given by this cluster");
@@ -167,7 +167,7 @@ public final class ReadHandles {
     return claim.get();
   }
 
-  private static Failure refused(String why) {
-    return new Failure(ErrorCode.CAPABILITY_REFUSED, "the read handle " + why);
+  private static RpcException refused(String reason) {
+    return new RpcException(ErrorCode.CAPABILITY_REFUSED, "the read handle " + reason);
   }
 }

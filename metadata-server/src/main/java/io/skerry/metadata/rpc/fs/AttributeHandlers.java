@@ -5,18 +5,18 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
 import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetExtendedAttribute;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.query.ReadAcl;
 import io.skerry.metadata.query.ReadExtendedAttributes;
-import io.skerry.metadata.rpc.Answers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.proto.rpc.AclEntry;
@@ -39,13 +39,14 @@ import java.util.Optional;
 
 /// Extended attributes and access control lists over the wire.
 public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
-  private final Access access;
+  private final RequestResolver access;
   private final DelegatedReads reads;
   private final Mutations mutations;
   private final FileCalls files;
 
   /// @param grants for the handles of open files
-  public AttributeHandlers(Access access, GroupCalls calls, Mutations mutations, Grants grants) {
+  public AttributeHandlers(
+      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
     this.access = access;
     this.reads = new DelegatedReads(calls);
     this.mutations = mutations;
@@ -55,12 +56,12 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
   @Override
   public void listExtendedAttributes(
       ListExtendedAttributesRequest request, StreamObserver<ListExtendedAttributesReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ListExtendedAttributes",
         () -> {
           Optional<Duration> staleness =
-              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+              RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
           FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
               new ReadExtendedAttributes(ask.caller(), ask.target(), Optional.empty());
@@ -81,12 +82,12 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
   @Override
   public void getExtendedAttribute(
       GetExtendedAttributeRequest request, StreamObserver<GetExtendedAttributeReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "GetExtendedAttribute",
         () -> {
           Optional<Duration> staleness =
-              Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+              RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
           FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
               new ReadExtendedAttributes(
@@ -121,7 +122,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   private static SetExtendedAttribute.When when(SetExtendedAttributeRequest request) {
     if (request.getCreate() && request.getReplace()) {
-      throw Translation.invalid("an attribute cannot be both created and replaced");
+      throw RequestMapper.invalid("an attribute cannot be both created and replaced");
     }
     return request.getCreate()
         ? SetExtendedAttribute.When.ABSENT
@@ -144,15 +145,15 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   @Override
   public void getAcl(GetAclRequest request, StreamObserver<GetAclReply> observer) {
-    Answers.send(observer, "GetAcl", () -> acl(request));
+    Responses.send(observer, "GetAcl", () -> acl(request));
   }
 
   private GetAclReply acl(GetAclRequest request) {
     Optional<Duration> staleness =
-        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
     FileTarget target = ask.target();
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     return reads.read(
         DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
         (view, index) -> {
@@ -168,7 +169,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
         (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
   }
 
-  private static AclEntry entry(Acl.Entry entry, RootRows rows) {
+  private static AclEntry entry(Acl.Entry entry, RootGroupSnapshot rows) {
     AclEntry.Builder message =
         AclEntry.newBuilder()
             .setTag(AclTag.forNumber(entry.tag().number()))
@@ -198,8 +199,8 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
   }
 
   private List<Acl.Entry> entries(List<AclEntry> messages) {
-    if (messages.size() > AclRules.ENTRIES_MAX) {
-      throw Translation.invalid("an ACL has at most " + AclRules.ENTRIES_MAX + " entries");
+    if (messages.size() > AclRules.MAX_ENTRIES) {
+      throw RequestMapper.invalid("an ACL has at most " + AclRules.MAX_ENTRIES + " entries");
     }
     PosixNames names = new PosixNames(access);
     List<Acl.Entry> entries = new ArrayList<>(messages.size());
@@ -220,7 +221,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
     try {
       return Acl.Tag.ofNumber(number);
     } catch (IllegalArgumentException e) {
-      throw Translation.invalid("no kind of ACL entry " + number);
+      throw RequestMapper.invalid("no kind of ACL entry " + number);
     }
   }
 }

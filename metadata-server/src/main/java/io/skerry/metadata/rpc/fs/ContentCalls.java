@@ -11,13 +11,13 @@ import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -53,17 +53,18 @@ import java.util.stream.Stream;
 /// that makes them visible.
 public final class ContentCalls {
   /// Chunks of one commit; a larger file is committed in pieces.
-  private static final int COMMIT_CHUNKS_MAX = 2_048;
+  private static final int MAX_COMMIT_CHUNKS = 2_048;
 
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
   private final FileCalls files;
   private final KeyRing keys;
-  private final Grants grants;
+  private final CapabilityIssuer grants;
   private final Replies replies;
   private final SecureRandom random = new SecureRandom();
 
-  public ContentCalls(Access access, Mutations mutations, KeyRing keys, Grants grants) {
+  public ContentCalls(
+      RequestResolver access, Mutations mutations, KeyRing keys, CapabilityIssuer grants) {
     this.access = access;
     this.mutations = mutations;
     this.files = new FileCalls(access, mutations, grants.readHandles());
@@ -72,26 +73,26 @@ public final class ContentCalls {
     this.replies = new Replies(keys, grants);
   }
 
-  void createFile(CreateFileRequest request, Answers.Open<WriteHandleReply> call) {
+  void createFile(CreateFileRequest request, Responses.Open<WriteHandleReply> call) {
     FileCalls.Ask ask = files.resolve(request.getFile());
     CreateFile command =
         new CreateFile(
             mutations.nowNanos(),
             ask.caller(),
             ask.target(),
-            Translation.mode(request.getMode(), request.getUmask()),
+            RequestMapper.mode(request.getMode(), request.getUmask()),
             start(request, ask.place()));
     handle(ask, new FileCalls.Wanted(request.getId(), command), call);
   }
 
-  private CreateFile.Start start(CreateFileRequest request, Access.Place place) {
+  private CreateFile.Start start(CreateFileRequest request, RequestResolver.Place place) {
     RequestId id = request.getId();
     if (!request.hasContent()) {
       return new CreateFile.Empty(
           keys.newFileKey(place.namespace()), demand(id, request.getChunks()));
     }
     if (request.getChunks() != 0) {
-      throw Translation.invalid("a file that is made with its content gets no chunks");
+      throw RequestMapper.invalid("a file that is made with its content gets no chunks");
     }
     FirstContent content = request.getContent();
     return new CreateFile.Content(
@@ -101,7 +102,7 @@ public final class ContentCalls {
         content.getMtimeNanos());
   }
 
-  void openForWrite(OpenForWriteRequest request, Answers.Open<WriteHandleReply> call) {
+  void openForWrite(OpenForWriteRequest request, Responses.Open<WriteHandleReply> call) {
     FileCalls.Ask ask = files.resolve(request.getFile());
     OpenForWrite command =
         new OpenForWrite(
@@ -114,7 +115,7 @@ public final class ContentCalls {
   }
 
   private void handle(
-      FileCalls.Ask ask, FileCalls.Wanted wanted, Answers.Open<WriteHandleReply> call) {
+      FileCalls.Ask ask, FileCalls.Wanted wanted, Responses.Open<WriteHandleReply> call) {
     files.submit(
         ask,
         wanted,
@@ -128,16 +129,16 @@ public final class ContentCalls {
                 new Replies.Writer(wanted.id().getSession(), access.rows())));
   }
 
-  void allocateChunks(AllocateChunksRequest request, Answers.Open<AllocateChunksReply> call) {
-    Access.Place place = access.place(request.getNamespace());
+  void allocateChunks(AllocateChunksRequest request, Responses.Open<AllocateChunksReply> call) {
+    RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
     boolean small = request.getSmall() || request.getKeys() > 0;
-    ChunkDemand demand =
+    AllocationRequest demand =
         demand(request.getId(), request.getChunks(), request.getAvoidNodesList(), small);
     Namespace namespace = place.namespace();
     List<WrappedKey> newKeys =
         Stream.generate(() -> keys.newFileKey(namespace))
-            .limit(Translation.chunks(request.getKeys()))
+            .limit(RequestMapper.chunks(request.getKeys()))
             .toList();
     AllocateChunks command = new AllocateChunks(caller, namespace.id(), demand, newKeys);
     mutations.submit(
@@ -151,8 +152,8 @@ public final class ContentCalls {
               .addAllGrants(handout.grants())
               .addAllNodes(handout.nodes())
               .addAllKeys(replies.keys(view, namespace, applied.outcome().ids()))
-              .setMinCopies(namespace.policy().minCopies())
-              .setInlineBytes(place.inlineRoom().fileBytesMax(view, namespace.policy()))
+              .setMinCopies(namespace.policy().minReplicas())
+              .setInlineBytes(place.inlineRoom().maxFileBytes(view, namespace.policy()))
               .setCompression(namespace.policy().compression().number())
               .setBlockBytes(namespace.policy().blockBytes())
               .setChunkBytes(namespace.policy().chunkBytes())
@@ -160,8 +161,8 @@ public final class ContentCalls {
         });
   }
 
-  void commitFile(CommitFileRequest request, Answers.Open<StatReply> call) {
-    Access.Place place = access.place(request.getNamespace());
+  void commitFile(CommitFileRequest request, Responses.Open<StatReply> call) {
+    RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
     CommitFile command =
         new CommitFile(
@@ -169,7 +170,7 @@ public final class ContentCalls {
             caller,
             request.getId().getSession(),
             place.namespace().id(),
-            Translation.inode(request.getInode()),
+            RequestMapper.inode(request.getInode()),
             request.getKey(),
             newChunks(request.getChunksList(), place),
             where(request),
@@ -197,14 +198,14 @@ public final class ContentCalls {
   private static void requireName(StateReader view, CommitFile command) {
     PathWalk walk = new PathWalk(view, command.caller());
     if (view.get(Inode.key(command.namespace(), command.inode())).filter(walk::named).isEmpty()) {
-      throw new Failure(ErrorCode.STALE, "it was removed while it was written");
+      throw new RpcException(ErrorCode.STALE, "it was removed while it was written");
     }
   }
 
   private static CommitFile.Given given(CommitFileRequest request) {
     return new CommitFile.Given(
         request.hasMode()
-            ? OptionalInt.of(Translation.mode(request.getMode()))
+            ? OptionalInt.of(RequestMapper.mode(request.getMode()))
             : OptionalInt.empty(),
         request.getAtimeNanos(),
         request.getMtimeNanos());
@@ -212,14 +213,14 @@ public final class ContentCalls {
 
   private static CommitFile.Where where(CommitFileRequest request) {
     if (request.getReplace() && request.getAppend()) {
-      throw Translation.invalid("a commit cannot both replace and append");
+      throw RequestMapper.invalid("a commit cannot both replace and append");
     }
     return request.getAppend()
         ? CommitFile.Where.APPENDED
         : request.getReplace() ? CommitFile.Where.INSTEAD : CommitFile.Where.OVER;
   }
 
-  void cloneFile(CloneFileRequest request, Answers.Open<StatReply> call) {
+  void cloneFile(CloneFileRequest request, Responses.Open<StatReply> call) {
     FileCalls.Ask ask = files.resolve(request.getSource());
     CloneFile command =
         new CloneFile(
@@ -227,12 +228,12 @@ public final class ContentCalls {
             ask.caller(),
             ask.target(),
             files.second(request.getTarget(), request.getSource(), ask),
-            Translation.mode(request.getMode(), request.getUmask()),
+            RequestMapper.mode(request.getMode(), request.getUmask()),
             keys.newFileKey(ask.place().namespace()));
     changed(ask, new FileCalls.Wanted(request.getId(), command), call);
   }
 
-  void cloneTree(CloneTreeRequest request, Answers.Open<CloneTreeReply> call) {
+  void cloneTree(CloneTreeRequest request, Responses.Open<CloneTreeReply> call) {
     FileCalls.Ask ask = files.resolve(request.getSource());
     Namespace namespace = ask.place().namespace();
     // The first one is made here, where it can be said why there are none.
@@ -244,7 +245,7 @@ public final class ContentCalls {
             ask.caller(),
             ask.target(),
             files.second(request.getTarget(), request.getSource(), ask),
-            Translation.mode(0, request.getUmask()).umask(),
+            RequestMapper.mode(0, request.getUmask()).umask(),
             request.getKeepTimes(),
             newKeys::next);
     files.submit(
@@ -263,25 +264,25 @@ public final class ContentCalls {
         });
   }
 
-  void cloneRange(CloneRangeRequest request, Answers.Open<StatReply> call) {
+  void cloneRange(CloneRangeRequest request, Responses.Open<StatReply> call) {
     FileCalls.Ask ask = files.resolve(request.getSource());
     CloneRange command =
         new CloneRange(
             mutations.nowNanos(),
             ask.caller(),
             ask.target(),
-            Translation.size(request.getOffset()),
-            Translation.size(request.getLength()),
+            RequestMapper.size(request.getOffset()),
+            RequestMapper.size(request.getLength()),
             files.second(request.getTarget(), request.getSource(), ask),
-            Translation.size(request.getTargetOffset()),
+            RequestMapper.size(request.getTargetOffset()),
             request.getId().getSession());
     changed(ask, new FileCalls.Wanted(request.getId(), command), call);
   }
 
-  void concatenate(ConcatenateRequest request, Answers.Open<StatReply> call) {
+  void concatenate(ConcatenateRequest request, Responses.Open<StatReply> call) {
     FileCalls.Ask ask = files.resolve(request.getFile());
-    if (request.getSourcesCount() > Concatenate.SOURCES_MAX) {
-      throw Translation.invalid("at most " + Concatenate.SOURCES_MAX + " files at once");
+    if (request.getSourcesCount() > Concatenate.MAX_SOURCES) {
+      throw RequestMapper.invalid("at most " + Concatenate.MAX_SOURCES + " files at once");
     }
     List<FileTarget> sources = new ArrayList<>(request.getSourcesCount());
     for (FileRef source : request.getSourcesList()) {
@@ -292,18 +293,19 @@ public final class ContentCalls {
     changed(ask, new FileCalls.Wanted(request.getId(), command), call);
   }
 
-  private void changed(FileCalls.Ask ask, FileCalls.Wanted wanted, Answers.Open<StatReply> call) {
+  private void changed(FileCalls.Ask ask, FileCalls.Wanted wanted, Responses.Open<StatReply> call) {
     files.submit(ask, wanted, call, (applied, view) -> files.stat(ask.place(), applied, view));
   }
 
-  public List<NewChunk> newChunks(List<io.skerry.proto.rpc.NewChunk> shown, Access.Place place) {
-    if (shown.size() > COMMIT_CHUNKS_MAX) {
-      throw Translation.invalid("a commit has at most " + COMMIT_CHUNKS_MAX + " chunks");
+  public List<NewChunk> newChunks(
+      List<io.skerry.proto.rpc.NewChunk> shown, RequestResolver.Place place) {
+    if (shown.size() > MAX_COMMIT_CHUNKS) {
+      throw RequestMapper.invalid("a commit has at most " + MAX_COMMIT_CHUNKS + " chunks");
     }
     List<NewChunk> chunks = new ArrayList<>(shown.size());
     for (io.skerry.proto.rpc.NewChunk chunk : shown) {
-      long offset = Translation.size(chunk.getOffset());
-      ChunkId id = Translation.chunk(chunk.getChunk());
+      long offset = RequestMapper.size(chunk.getOffset());
+      ChunkId id = RequestMapper.chunk(chunk.getChunk());
       NewChunk whole =
           chunk.getSealed().isEmpty()
               ? new NewChunk(
@@ -318,26 +320,27 @@ public final class ContentCalls {
   }
 
   private static NewChunk.Jump jump(Jump shown) {
-    return new NewChunk.Jump(shown.getChunkOffset(), Translation.size(shown.getOffset()));
+    return new NewChunk.Jump(shown.getChunkOffset(), RequestMapper.size(shown.getOffset()));
   }
 
-  private static NewChunk.Inline inline(io.skerry.proto.rpc.NewChunk chunk, Access.Place place) {
+  private static NewChunk.Inline inline(
+      io.skerry.proto.rpc.NewChunk chunk, RequestResolver.Place place) {
     if (chunk.getReceiptsCount() > 0) {
-      throw Translation.invalid("a chunk comes with its bytes or with receipts, not with both");
+      throw RequestMapper.invalid("a chunk comes with its bytes or with receipts, not with both");
     }
     return new NewChunk.Inline(
         chunk.getSealed().toByteArray(), chunk.getChecksum(), place.inlineRoom());
   }
 
   /// Of who opens a file: nobody knows yet how large it becomes.
-  private ChunkDemand demand(RequestId id, int chunks) {
+  private AllocationRequest demand(RequestId id, int chunks) {
     return demand(id, chunks, List.of(), /* small= */ true);
   }
 
-  private ChunkDemand demand(RequestId id, int chunks, List<Integer> avoid, boolean small) {
-    return new ChunkDemand(
+  private AllocationRequest demand(RequestId id, int chunks, List<Integer> avoid, boolean small) {
+    return new AllocationRequest(
         id.getSession(),
-        Translation.chunks(chunks),
+        RequestMapper.chunks(chunks),
         random.nextLong(),
         avoid,
         access.rows().mapVersion(),

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.skerry.metadata.coordination.delegation.DelegationKey;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.coordination.delegation.ReadSet;
-import io.skerry.metadata.coordination.delegation.Subject;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
@@ -107,13 +107,13 @@ final class DelegatedReads {
           if (whole.isPresent()) {
             return page.setDelegated(whole.get()).setDirectory(directory.id().value()).build();
           }
-          Set<Subject> entries = new HashSet<>();
+          Set<DelegationKey> entries = new HashSet<>();
           for (Entry entry : page.getEntriesList()) {
-            entries.add(new Subject(directory.namespace(), entry.getAttributes().getInode()));
+            entries.add(new DelegationKey(directory.namespace(), entry.getAttributes().getInode()));
           }
-          List<Subject> changing = table.changing(entries, before);
+          List<DelegationKey> changing = table.changing(entries, before);
           if (changing.size() < entries.size()) {
-            Set<Subject> resting = seen.subjectsOfPlace(directory.id());
+            Set<DelegationKey> resting = seen.subjectsOfPlace(directory.id());
             changing.forEach(resting::remove);
             granted(table, asked, resting, before).ifPresent(page::setResting);
           }
@@ -147,13 +147,13 @@ final class DelegatedReads {
   }
 
   private static Optional<Delegated> granted(
-      DelegationTable table, Asked asked, Set<Subject> subjects, long before) {
+      DelegationTable table, Asked asked, Set<DelegationKey> subjects, long before) {
     OptionalLong number = table.grant(asked.lease(), asked.principal(), subjects, before);
     if (number.isEmpty()) {
       return Optional.empty();
     }
     Delegated.Builder granted = Delegated.newBuilder().setNumber(number.getAsLong());
-    subjects.stream().map(Subject::mark).forEach(granted::addInodes);
+    subjects.stream().map(DelegationKey::mark).forEach(granted::addInodes);
     return Optional.of(granted.build());
   }
 }

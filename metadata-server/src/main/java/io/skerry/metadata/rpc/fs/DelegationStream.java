@@ -4,20 +4,20 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.skerry.metadata.coordination.delegation.Client;
+import io.skerry.metadata.coordination.delegation.DelegationClient;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
-import io.skerry.metadata.coordination.delegation.Holder;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.coordination.delegation.RecallChannel;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
@@ -38,17 +38,17 @@ import org.slf4j.LoggerFactory;
 /// One client that keeps answers in memory: begins and renews its lease, and passes on what is
 /// asked back. The client's messages come one after the other; recalls go out at any time. Who the
 /// caller is gets checked with each renewal, as with every other call.
-final class DelegationStream implements StreamObserver<DelegateRequest>, Holder {
+final class DelegationStream implements StreamObserver<DelegateRequest>, RecallChannel {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationStream.class);
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
-  private final StreamObserver<DelegateReply> answers;
+  private final StreamObserver<DelegateReply> responses;
   private boolean closed;
   private volatile Optional<Begun> begun = Optional.empty();
 
   /// Group 0 as of the last renewal.
-  private volatile Optional<RootRows> judged = Optional.empty();
+  private volatile Optional<RootGroupSnapshot> judged = Optional.empty();
 
   private record Begun(GroupReplica replica, String namespace, long lease) {
     DelegationTable table() {
@@ -56,17 +56,18 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     }
   }
 
-  DelegationStream(Access access, GroupCalls calls, StreamObserver<DelegateReply> answers) {
+  DelegationStream(
+      RequestResolver access, GroupCalls calls, StreamObserver<DelegateReply> responses) {
     this.access = access;
     this.calls = calls;
-    this.answers = answers;
+    this.responses = responses;
   }
 
   @Override
   public void onNext(DelegateRequest message) {
     try {
       take(message);
-    } catch (MayWait.Elsewhere e) {
+    } catch (BlockingPolicy.Elsewhere e) {
       Runnable again = Context.current().wrap(() -> onNext(message));
       Thread.ofVirtual().name("Delegate").start(again);
     } catch (RuntimeException e) {
@@ -79,34 +80,35 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
       case BEGIN -> begin(message.getBegin());
       case RENEW -> renew(message.getRenew(), must());
       case GIVEN_BACK -> must().table().givenBack(must().lease(), message.getGivenBack());
-      case WHAT_NOT_SET -> throw Translation.invalid("a message of Delegate says nothing");
+      case WHAT_NOT_SET -> throw RequestMapper.invalid("a message of Delegate says nothing");
     }
   }
 
   private Begun must() {
-    return begun.orElseThrow(() -> Translation.invalid("Delegate begins with a session"));
+    return begun.orElseThrow(() -> RequestMapper.invalid("Delegate begins with a session"));
   }
 
   private void begin(DelegationBegin message) {
     if (begun.isPresent()) {
-      throw Translation.invalid("Delegate begins once");
+      throw RequestMapper.invalid("Delegate begins once");
     }
-    Access.Place place = access.place(message.getNamespace());
+    RequestResolver.Place place = access.place(message.getNamespace());
     Caller caller = access.caller();
     requireSession(place.replica(), caller, message.getSession());
     requireLease(place.replica());
     judged = Optional.of(access.rows());
-    Client holder =
-        new Client(place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
+    DelegationClient holder =
+        new DelegationClient(
+            place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
     OptionalLong lease = place.replica().delegations().begin(holder);
     if (lease.isEmpty()) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.BUSY, "no lease now: too many clients, or the session has one or is ending");
     }
     begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
     try {
       requireSession(place.replica(), caller, message.getSession());
-    } catch (Failure e) {
+    } catch (RpcException e) {
       place.replica().delegations().end(lease.getAsLong());
       throw e;
     }
@@ -129,7 +131,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
                     .filter(Session::delegations)
                     .isPresent());
     if (!own) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.SESSION_LOST, "session " + session + " has ended or is not for delegations");
     }
   }
@@ -137,7 +139,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
   /// Another leader changes nothing before a lease that began now has run out (ADR 0083).
   private static void requireLease(GroupReplica replica) {
     if (!replica.vouches()) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.NOT_LEADER,
           "this server does not lead group " + replica.group() + " under a lease now",
           replica.leaderAddress().orElse(""));
@@ -150,9 +152,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     }
     Caller caller = access.caller();
     Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
-    new Access.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
+    new RequestResolver.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
     requireSameRights(caller, lease.namespace());
-    if (answers instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
+    if (responses instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
       return; // answers would pile up here for a client that reads none
     }
     if (!lease.replica().vouches()) {
@@ -172,19 +174,19 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
   /// Nobody knows here for whom a client keeps answers. So one that may act for others begins anew
   /// when anybody's rights change in group 0, where no inode shows it (ADR 0124).
   private void requireSameRights(Caller caller, String namespace) {
-    RootRows before = judged.orElseThrow();
-    RootRows now = access.rows();
+    RootGroupSnapshot before = judged.orElseThrow();
+    RootGroupSnapshot now = access.rows();
     boolean acts =
         caller.superuser()
             || before.userOf(caller.uid()).filter(it -> !it.actsFor().isEmpty()).isPresent();
     if (acts
         && !(now.sameUsers(before) && roles(now, namespace).equals(roles(before, namespace)))) {
-      throw new Failure(ErrorCode.RETRY, "rights of users have changed");
+      throw new RpcException(ErrorCode.RETRY, "rights of users have changed");
     }
     judged = Optional.of(now);
   }
 
-  private static Optional<Roles> roles(RootRows rows, String namespace) {
+  private static Optional<Roles> roles(RootGroupSnapshot rows, String namespace) {
     return rows.namespace(namespace).map(Namespace::roles);
   }
 
@@ -198,7 +200,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
 
   @Override
   public void over() {
-    fail(new Failure(ErrorCode.RETRY, "the lease for answers in memory is over"));
+    fail(new RpcException(ErrorCode.RETRY, "the lease for answers in memory is over"));
   }
 
   /// The connection is gone. What the client has in memory it may use until its lease runs out.
@@ -219,7 +221,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
       return;
     }
     try {
-      answers.onNext(message);
+      responses.onNext(message);
     } catch (StatusRuntimeException | IllegalStateException e) {
       LOG.debug("a client that keeps answers has gone", e);
       closed = true;
@@ -237,9 +239,9 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, Holder 
     closed = true;
     try {
       if (failure.isPresent()) {
-        answers.onError(Answers.translate(failure.get(), "Delegate"));
+        responses.onError(Responses.translate(failure.get(), "Delegate"));
       } else {
-        answers.onCompleted();
+        responses.onCompleted();
       }
     } catch (StatusRuntimeException | IllegalStateException e) {
       LOG.debug("a client that keeps answers has gone", e);

@@ -5,14 +5,14 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
-import io.skerry.metadata.raft.FeedWaits;
+import io.skerry.metadata.raft.FeedWaiters;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -33,16 +33,16 @@ import java.util.concurrent.TimeUnit;
 /// know what is asked again whenever there is something to tell.
 public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
   /// Less than a client gives an attempt: it hears of a leader that sleeps.
-  private static final int WAIT_MILLIS_MAX = 2_000;
+  private static final int MAX_WAIT_MILLIS = 2_000;
 
   /// Events that follow each other closely are told together: a reader of a busy namespace asks no
   /// more than a hundred times a second.
   private static final int GATHER_MILLIS = 10;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
 
-  public FeedHandlers(Access access, GroupCalls calls) {
+  public FeedHandlers(RequestResolver access, GroupCalls calls) {
     this.access = access;
     this.calls = calls;
   }
@@ -52,17 +52,17 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
 
   @Override
   public void follow(FollowRequest request, StreamObserver<FollowReply> observer) {
-    Answers.send(observer, "Follow", () -> follow(request));
+    Responses.send(observer, "Follow", () -> follow(request));
   }
 
   private FollowReply follow(FollowRequest request) {
-    MayWait.here();
-    Access.Place place = access.place(request.getFile().getNamespace());
-    FeedWaits waits = place.replica().feedWaits();
+    BlockingPolicy.here();
+    RequestResolver.Place place = access.place(request.getFile().getNamespace());
+    FeedWaiters waits = place.replica().feedWaits();
     waits.reading(1);
     try {
       return follow(request, place);
-    } catch (Failure e) {
+    } catch (RpcException e) {
       if (e.code() == ErrorCode.PLACE_LOST) {
         waits.placeLost();
       }
@@ -72,17 +72,17 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     }
   }
 
-  private FollowReply follow(FollowRequest request, Access.Place place) {
+  private FollowReply follow(FollowRequest request, RequestResolver.Place place) {
     long end =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(
-                request.hasPlace() ? Math.clamp(request.getWaitMillis(), 0, WAIT_MILLIS_MAX) : 0);
+                request.hasPlace() ? Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS) : 0);
     Start start = start(request, place);
-    int limit = request.getLimit() <= 0 ? FollowFeed.LIMIT_MAX : request.getLimit();
+    int limit = request.getLimit() <= 0 ? FollowFeed.MAX_LIMIT : request.getLimit();
     long after = start.after();
     while (true) {
       // Anew each time: somebody else may lead, and the caller may be somebody less.
-      Access.Place now = access.place(request.getFile().getNamespace());
+      RequestResolver.Place now = access.place(request.getFile().getNamespace());
       FollowFeed query =
           new FollowFeed(access.caller(), now.namespace().id(), start.root(), after, limit);
       FollowFeed.Page page = calls.read(now.replica(), query::answer);
@@ -96,23 +96,23 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     }
   }
 
-  private static void await(Access.Place place, long after, long millis) {
+  private static void await(RequestResolver.Place place, long after, long millis) {
     try {
       place.replica().feedWaits().await(place.namespace().id(), after, millis);
       Thread.sleep(GATHER_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new Failure(ErrorCode.RETRY, "this metadata server is stopping");
+      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     }
     if (Context.current().isCancelled()) {
-      throw new Failure(ErrorCode.RETRY, "the caller has gone");
+      throw new RpcException(ErrorCode.RETRY, "the caller has gone");
     }
   }
 
-  private Start start(FollowRequest request, Access.Place place) {
+  private Start start(FollowRequest request, RequestResolver.Place place) {
     Caller caller = access.caller();
     int namespace = place.namespace().id();
-    FileTarget target = Translation.target(request.getFile(), place.namespace());
+    FileTarget target = RequestMapper.target(request.getFile(), place.namespace());
     return calls.read(
         place.replica(),
         view -> {
@@ -139,11 +139,11 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
 
   private long after(FeedPlace place, int namespace) {
     if (place.getIncarnation() != incarnation()) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.PLACE_LOST, "the cluster was restored since, or the place is of another one");
     }
     if (place.getNamespace() != namespace || place.getNumber() < 0) {
-      throw Translation.invalid("the place is one in the feed of another namespace");
+      throw RequestMapper.invalid("the place is one in the feed of another namespace");
     }
     return place.getNumber();
   }
@@ -152,11 +152,11 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     return access
         .rows()
         .cluster()
-        .orElseThrow(() -> new Failure(ErrorCode.RETRY, "the cluster is not set up yet"))
+        .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is not set up yet"))
         .incarnation();
   }
 
-  private FollowReply reply(Access.Place place, InodeId root, FollowFeed.Page page) {
+  private FollowReply reply(RequestResolver.Place place, InodeId root, FollowFeed.Page page) {
     FollowReply.Builder reply =
         FollowReply.newBuilder()
             .setRoot(root.value())

@@ -3,12 +3,12 @@ package io.skerry.metadata.rpc.fs;
 import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.ReadHandles;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
@@ -25,21 +25,21 @@ import java.util.function.Function;
 /// What every call that changes a namespace has in common: find who, where and what, submit, and
 /// make the answer from a fresh read.
 final class FileCalls {
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
-  private final Targets targets;
+  private final TargetResolver targets;
 
-  FileCalls(Access access, Mutations mutations, ReadHandles handles) {
+  FileCalls(RequestResolver access, Mutations mutations, ReadHandles handles) {
     this.access = access;
     this.mutations = mutations;
-    this.targets = new Targets(access, handles);
+    this.targets = new TargetResolver(access, handles);
   }
 
   /// What a mutation of a named file begins with.
   record Asked(RequestId id, FileRef file) {}
 
   /// The same, resolved: who, where and what.
-  record Ask(Caller caller, Access.Place place, FileTarget target) {}
+  record Ask(Caller caller, RequestResolver.Place place, FileTarget target) {}
 
   Ask resolve(FileRef file) {
     return resolve(file, Optional.empty());
@@ -47,7 +47,7 @@ final class FileCalls {
 
   /// @param staleness how old the answer may be, if any age is allowed
   Ask resolve(FileRef file, Optional<Duration> staleness) {
-    Access.Place place = access.place(file.getNamespace(), staleness);
+    RequestResolver.Place place = access.place(file.getNamespace(), staleness);
     Caller caller = access.caller();
     return new Ask(caller, place, targets.of(file, place, caller));
   }
@@ -55,7 +55,7 @@ final class FileCalls {
   /// The other file of a mutation, which must be in the namespace of the first.
   FileTarget second(FileRef other, FileRef first, Ask ask) {
     if (!other.getNamespace().equals(first.getNamespace())) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.CROSS_NAMESPACE,
           "namespaces " + first.getNamespace() + " and " + other.getNamespace() + " are apart");
     }
@@ -68,7 +68,7 @@ final class FileCalls {
       String method,
       Asked asked,
       Function<Ask, Command> command) {
-    Answers.begin(
+    Responses.begin(
         observer,
         method,
         call -> {
@@ -87,7 +87,7 @@ final class FileCalls {
       String method,
       Asked asked,
       Function<Ask, Command> command) {
-    Answers.begin(
+    Responses.begin(
         observer,
         method,
         call -> {
@@ -103,14 +103,14 @@ final class FileCalls {
   /// A command and the number of the request that wants it.
   record Wanted(RequestId id, Command command) {}
 
-  <R> void submit(Ask ask, Wanted wanted, Answers.Open<R> call, GroupCalls.Reply<R> reply) {
+  <R> void submit(Ask ask, Wanted wanted, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
     mutations.submit(
         new Mutations.Order(ask.place(), ask.caller(), wanted.id(), wanted.command()), call, reply);
   }
 
   /// The inode that a command has changed, its first id, as it is now. Somebody may have removed it
   /// before the answer was repeated: the change was made all the same.
-  StatReply stat(Access.Place place, GroupCalls.Applied applied, StateReader state) {
+  StatReply stat(RequestResolver.Place place, GroupCalls.Applied applied, StateReader state) {
     InodeId id = new InodeId(applied.id());
     return state
         .get(Inode.key(place.namespace().id(), id))

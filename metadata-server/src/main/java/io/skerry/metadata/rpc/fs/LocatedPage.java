@@ -1,13 +1,13 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.LocateEntries;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.ContentRun;
 import io.skerry.proto.rpc.ContentRuns;
@@ -19,19 +19,19 @@ import java.util.Map;
 /// One reply to a listing that asks where contents are: the nodes that an open would name.
 final class LocatedPage {
   /// As many as one open may ask for.
-  private static final int EXTENTS_MAX = OpenForRead.EXTENTS_MAX;
+  private static final int MAX_EXTENTS = OpenForRead.MAX_EXTENTS;
 
   private final View view;
-  private final RootRows root;
+  private final RootGroupSnapshot root;
   private final Map<Integer, PlacementGroup> groups = new HashMap<>();
 
-  LocatedPage(View view, RootRows root) {
+  LocatedPage(View view, RootGroupSnapshot root) {
     this.view = view;
     this.root = root;
   }
 
   ListReply answer(ListDirectory query) throws RejectedException {
-    LocateEntries.Located located = new LocateEntries(query, EXTENTS_MAX).answer(view);
+    LocateEntries.Located located = new LocateEntries(query, MAX_EXTENTS).answer(view);
     ListReply.Builder reply =
         Replies.page(located.page(), root, view.index(), query.namesOnly()).toBuilder();
     for (int i = 0; i < located.contents().size(); i++) {
@@ -41,7 +41,7 @@ final class LocatedPage {
           .map(this::content)
           .ifPresent(reply.getEntriesBuilder(i)::setContent);
     }
-    return reply.addAllNodes(Grants.nodes(groups.values(), root)).build();
+    return reply.addAllNodes(CapabilityIssuer.nodes(groups.values(), root)).build();
   }
 
   private ContentRuns content(List<LocateEntries.Run> runs) {

@@ -2,20 +2,20 @@ package io.skerry.metadata.rpc.fs;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.command.fs.TakeLock;
-import io.skerry.metadata.coordination.LockWaits;
+import io.skerry.metadata.coordination.LockWaiters;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FindLock;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.lock.LockWish;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.AwaitLockReply;
 import io.skerry.proto.rpc.AwaitLockRequest;
@@ -37,14 +37,15 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(LockHandlers.class);
 
   /// Less than a client gives an attempt: it hears of a leader that sleeps.
-  private static final int WAIT_MILLIS_MAX = 2_000;
+  private static final int MAX_WAIT_MILLIS = 2_000;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
-  public LockHandlers(Access access, GroupCalls calls, Mutations mutations, Grants grants) {
+  public LockHandlers(
+      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -53,15 +54,16 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
 
   @Override
   public void takeLock(TakeLockRequest request, StreamObserver<TakeLockReply> observer) {
-    Answers.begin(
+    Responses.begin(
         observer,
         "TakeLock",
         call -> {
           FileCalls.Ask ask = files.resolve(request.getFile());
-          LockWish wish = Translation.lock(request.getLock(), request.getId().getSession());
+          LockRequest wish = RequestMapper.lock(request.getLock(), request.getId().getSession());
           files.submit(
               ask,
-              new FileCalls.Wanted(request.getId(), new TakeLock(ask.caller(), ask.target(), wish)),
+              new FileCalls.Wanted(
+                  request.getId(), new AcquireLock(ask.caller(), ask.target(), wish)),
               call,
               (applied, view) ->
                   TakeLockReply.newBuilder()
@@ -75,18 +77,18 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   @Override
   public void releaseLocks(
       ReleaseLocksRequest request, StreamObserver<ReleaseLocksReply> observer) {
-    Answers.begin(
+    Responses.begin(
         observer,
         "ReleaseLocks",
         call -> {
-          Access.Place place = access.place(request.getNamespace());
+          RequestResolver.Place place = access.place(request.getNamespace());
           Caller caller = access.caller();
-          LockWish wish = Translation.lock(request.getLock(), request.getId().getSession());
+          LockRequest wish = RequestMapper.lock(request.getLock(), request.getId().getSession());
           ReleaseLocks command =
               new ReleaseLocks(
                   caller,
                   place.namespace().id(),
-                  Translation.inode(request.getInode()),
+                  RequestMapper.inode(request.getInode()),
                   wish.owner(),
                   wish.range());
           mutations.submit(
@@ -102,12 +104,12 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
 
   @Override
   public void findLock(FindLockRequest request, StreamObserver<FindLockReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "FindLock",
         () -> {
           FileCalls.Ask ask = files.resolve(request.getFile());
-          LockWish wish = Translation.lock(request.getLock(), request.getSession());
+          LockRequest wish = RequestMapper.lock(request.getLock(), request.getSession());
           FindLock query = new FindLock(ask.caller(), ask.target(), wish);
           return calls
               .read(ask.place().replica(), query::answer)
@@ -119,7 +121,7 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   private static FindLockReply found(FindLock.Found found) {
     return FindLockReply.newBuilder()
         .setFound(true)
-        .setLock(Translation.lock(found.lock()))
+        .setLock(RequestMapper.lock(found.lock()))
         .setSession(found.lock().owner().session())
         .setPrincipal(found.principal())
         .build();
@@ -127,41 +129,41 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
 
   @Override
   public void awaitLock(AwaitLockRequest request, StreamObserver<AwaitLockReply> observer) {
-    Answers.begin(observer, "AwaitLock", call -> await(request, call));
+    Responses.begin(observer, "AwaitLock", call -> await(request, call));
   }
 
-  private void await(AwaitLockRequest request, Answers.Open<AwaitLockReply> call) {
+  private void await(AwaitLockRequest request, Responses.Open<AwaitLockReply> call) {
     FileCalls.Ask ask = files.resolve(request.getFile());
-    LockWish wish = Translation.lock(request.getLock(), request.getSession());
+    LockRequest wish = RequestMapper.lock(request.getLock(), request.getSession());
     FindLock query = new FindLock(ask.caller(), ask.target(), wish);
     GroupReplica replica = ask.place().replica();
     Inode file =
         calls.read(
             replica,
             view -> {
-              HoldCalls.requireOwn(view, request.getSession(), ask.caller());
+              OpenFileLeaseCalls.requireOwn(view, request.getSession(), ask.caller());
               return query.file(view);
             });
-    LockWaits waits = replica.lockWaits();
+    LockWaiters waits = replica.lockWaits();
     CompletableFuture<Long> place = new CompletableFuture<>();
-    LockWaits.Wait wait =
+    LockWaiters.Wait wait =
         waits.add(
             file.namespace(),
             file.id(),
             wish,
             request.getPlace(),
-            answer -> {
-              var _ = place.thenAccept(own -> call.send(() -> reply(answer, own)));
+            response -> {
+              var _ = place.thenAccept(own -> call.send(() -> reply(response, own)));
             });
     place.complete(wait.place());
-    int millis = Math.clamp(request.getWaitMillis(), 0, WAIT_MILLIS_MAX);
+    int millis = Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS);
     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> waits.end(wait));
     // When the caller goes away, too.
     Context.current().addListener(context -> waits.end(wait), Runnable::run);
     look(replica, wait);
   }
 
-  private void look(GroupReplica replica, LockWaits.Wait wait) {
+  private void look(GroupReplica replica, LockWaiters.Wait wait) {
     try {
       calls.readApplied(
           replica,
@@ -175,11 +177,11 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
     }
   }
 
-  private static AwaitLockReply reply(LockWaits.Answer answer, long place) {
-    return switch (answer) {
+  private static AwaitLockReply reply(LockWaiters.Answer response, long place) {
+    return switch (response) {
       case DEADLOCK ->
-          throw new Failure(ErrorCode.DEADLOCK, "those who have the lock wait for the caller");
-      case CROWDED -> throw new Failure(ErrorCode.BUSY, "too many wait for locks already");
+          throw new RpcException(ErrorCode.DEADLOCK, "those who have the lock wait for the caller");
+      case CROWDED -> throw new RpcException(ErrorCode.BUSY, "too many wait for locks already");
       case FREE -> AwaitLockReply.newBuilder().setFree(true).setPlace(place).build();
       case HELD -> AwaitLockReply.newBuilder().setPlace(place).build();
     };

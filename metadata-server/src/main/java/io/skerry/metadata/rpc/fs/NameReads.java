@@ -4,12 +4,12 @@ import io.skerry.metadata.query.FindQuota;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.SumTree;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Glance;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -41,13 +41,13 @@ final class NameReads {
   /// Some 90,000 entries with a heap of 512 MiB.
   private static final int HEAP_PER_PAGES = 16;
 
-  private final Access access;
+  private final RequestResolver access;
   private final FileCalls files;
   private final GroupCalls calls;
   private final DelegatedReads reads;
-  private final ListedPages pages = new ListedPages(HeapBudget.bytes() / HEAP_PER_PAGES);
+  private final ListingCache pages = new ListingCache(HeapBudget.bytes() / HEAP_PER_PAGES);
 
-  NameReads(Access access, FileCalls files, GroupCalls calls) {
+  NameReads(RequestResolver access, FileCalls files, GroupCalls calls) {
     this.access = access;
     this.files = files;
     this.calls = calls;
@@ -56,7 +56,7 @@ final class NameReads {
 
   StatReply stat(StatRequest request) {
     Optional<Duration> staleness =
-        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
     int rights = request.getRights() & Permissions.ALL;
     if ((rights & Permissions.WRITE) != 0) {
@@ -71,7 +71,7 @@ final class NameReads {
             (rows, index) -> {
               StatReply seen = lease == 0 ? found(query, rows, index) : look(query, rows, index);
               if (seen.getAbsent() && request.getSiblings()) {
-                Glance.notHere(); // they are scanned; before anything is granted
+                EventLoopStat.notHere(); // they are scanned; before anything is granted
               }
               return seen;
             },
@@ -83,7 +83,7 @@ final class NameReads {
       }
     }
     if (reply.getAbsent() && !reply.hasDelegated()) {
-      throw new Failure(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text());
+      throw new RpcException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text());
     }
     return reply;
   }
@@ -125,9 +125,9 @@ final class NameReads {
   }
 
   SumTreeReply sum(SumTreeRequest request) {
-    MayWait.here();
+    BlockingPolicy.here();
     FileCalls.Ask ask = files.resolve(request.getTree());
-    List<Name> counted = request.getCountedList().stream().map(Translation::name).toList();
+    List<Name> counted = request.getCountedList().stream().map(RequestMapper::name).toList();
     SumTree query = new SumTree(ask.caller(), ask.target(), counted, ENTRIES_SUMMED);
     SumTree.Sum sum = calls.walk(ask.place().replica(), query::answer);
     return SumTreeReply.newBuilder()
@@ -160,31 +160,31 @@ final class NameReads {
 
   ListReply list(ListRequest request) {
     Optional<Duration> staleness =
-        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     FileCalls.Ask ask = files.resolve(request.getDirectory(), staleness);
     Optional<Name> after =
         request.getAfter().isEmpty()
             ? Optional.empty()
-            : Optional.of(Translation.name(request.getAfter()));
+            : Optional.of(RequestMapper.name(request.getAfter()));
     int asked = request.getLimit();
-    int limit = asked <= 0 ? ENTRIES_DEFAULT : Math.min(asked, ListDirectory.LIMIT_MAX);
+    int limit = asked <= 0 ? ENTRIES_DEFAULT : Math.min(asked, ListDirectory.MAX_LIMIT);
     boolean namesOnly = request.getNamesOnly();
     ListDirectory query = new ListDirectory(ask.caller(), ask.target(), after, limit, namesOnly);
     if (request.getLocated()) {
       if (namesOnly || staleness.isPresent()) {
-        throw Translation.invalid("locations are listed as they are now, and with attributes");
+        throw RequestMapper.invalid("locations are listed as they are now, and with attributes");
       }
-      MayWait.here();
+      BlockingPolicy.here();
       return calls.read(
           ask.place().replica(), view -> new LocatedPage(view, access.rows()).answer(query));
     }
     DelegatedReads.Asked who =
         DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness);
-    DelegatedReads.Query<ListReply> answer =
+    DelegatedReads.Query<ListReply> response =
         (rows, index) -> pages.answer(query, rows, index, access.rows());
     return request.getApart() && who.keeps() && !namesOnly
-        ? reads.entries(who, query, answer)
+        ? reads.entries(who, query, response)
         : reads.read(
-            who, answer, (page, granted) -> page.toBuilder().setDelegated(granted).build());
+            who, response, (page, granted) -> page.toBuilder().setDelegated(granted).build());
   }
 }

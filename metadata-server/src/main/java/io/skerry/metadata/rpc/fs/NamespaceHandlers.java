@@ -16,13 +16,13 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.query.DirectorySpace;
 import io.skerry.metadata.query.FileSystemSpace;
 import io.skerry.metadata.query.FindQuota;
-import io.skerry.metadata.rpc.Answers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.security.KeyRing;
@@ -69,7 +69,7 @@ import java.util.OptionalLong;
 
 /// Files and directories over the wire.
 public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServiceImplBase {
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
@@ -79,7 +79,11 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
   private final TreeRemovals removals;
 
   public NamespaceHandlers(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      CapabilityIssuer grants) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -92,22 +96,22 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
 
   @Override
   public void stat(StatRequest request, StreamObserver<StatReply> observer) {
-    Answers.send(observer, "Stat", () -> lookups.stat(request));
+    Responses.send(observer, "Stat", () -> lookups.stat(request));
   }
 
   @Override
   public void list(ListRequest request, StreamObserver<ListReply> observer) {
-    Answers.send(observer, "List", () -> lookups.list(request));
+    Responses.send(observer, "List", () -> lookups.list(request));
   }
 
   @Override
   public void sumTree(SumTreeRequest request, StreamObserver<SumTreeReply> observer) {
-    Answers.send(observer, "SumTree", () -> lookups.sum(request));
+    Responses.send(observer, "SumTree", () -> lookups.sum(request));
   }
 
   @Override
   public void findQuota(FindQuotaRequest request, StreamObserver<FindQuotaReply> observer) {
-    Answers.send(observer, "FindQuota", () -> lookups.quota(request));
+    Responses.send(observer, "FindQuota", () -> lookups.quota(request));
   }
 
   @Override
@@ -126,23 +130,23 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
 
   @Override
   public void openFile(OpenFileRequest request, StreamObserver<OpenFileReply> observer) {
-    Answers.send(observer, "OpenFile", () -> reading.openFile(request));
+    Responses.send(observer, "OpenFile", () -> reading.openFile(request));
   }
 
   @Override
   public void statFileSystem(
       StatFileSystemRequest request, StreamObserver<StatFileSystemReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "StatFileSystem",
         () -> {
-          Access.Place place = access.place(request.getNamespace());
+          RequestResolver.Place place = access.place(request.getNamespace());
           access.caller();
           FileSystemSpace.Space space = space(request, place);
           return StatFileSystemReply.newBuilder()
               .setCapacityBytes(space.capacityBytes())
               .setFreeBytes(space.freeBytes())
-              .setCopies(space.copies())
+              .setCopies(space.replicas())
               .setInodes(space.inodes())
               .setUsedBytes(space.usedBytes())
               .setQuotaBytes(space.quota().bytes())
@@ -151,7 +155,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
         });
   }
 
-  private FileSystemSpace.Space space(StatFileSystemRequest request, Access.Place place) {
+  private FileSystemSpace.Space space(StatFileSystemRequest request, RequestResolver.Place place) {
     int namespace = place.namespace().id();
     if (!request.hasBelow()) {
       return calls.read(place.replica(), new FileSystemSpace(namespace)::answer);
@@ -173,7 +177,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 mutations.nowNanos(),
                 ask.caller(),
                 ask.target(),
-                Translation.mode(request.getMode(), request.getUmask())));
+                RequestMapper.mode(request.getMode(), request.getUmask())));
   }
 
   @Override
@@ -188,7 +192,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 mutations.nowNanos(),
                 ask.caller(),
                 ask.target(),
-                Translation.linkTarget(request.getTarget())));
+                RequestMapper.linkTarget(request.getTarget())));
   }
 
   @Override
@@ -202,7 +206,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 mutations.nowNanos(),
                 ask.caller(),
                 ask.target(),
-                Translation.size(request.getSize()),
+                RequestMapper.size(request.getSize()),
                 request.getId().getSession()));
   }
 
@@ -220,7 +224,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
     PosixNames names = new PosixNames(access);
     return new AttributeChange(
         request.hasMode()
-            ? OptionalInt.of(Translation.mode(request.getMode()))
+            ? OptionalInt.of(RequestMapper.mode(request.getMode()))
             : OptionalInt.empty(),
         request.hasOwner() ? OptionalInt.of(names.uid(request.getOwner())) : OptionalInt.empty(),
         request.hasGroup() ? OptionalInt.of(names.gid(request.getGroup())) : OptionalInt.empty(),
@@ -234,7 +238,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
     return request.getIfInode() == 0
         ? Optional.empty()
         : Optional.of(
-            new Unlink.Content(Translation.inode(request.getIfInode()), request.getIfVersion()));
+            new Unlink.Content(RequestMapper.inode(request.getIfInode()), request.getIfVersion()));
   }
 
   @Override
@@ -280,7 +284,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
 
   private static Rename.Over over(RenameRequest request) {
     if (request.getNoReplace() && request.getExchange()) {
-      throw Translation.invalid("a rename cannot both exchange and replace nothing");
+      throw RequestMapper.invalid("a rename cannot both exchange and replace nothing");
     }
     return request.getExchange()
         ? Rename.Over.EXCHANGE
@@ -310,8 +314,8 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 mutations.nowNanos(),
                 ask.caller(),
                 ask.target(),
-                Translation.special(request.getType()),
-                Translation.mode(request.getMode(), request.getUmask()),
+                RequestMapper.special(request.getType()),
+                RequestMapper.mode(request.getMode(), request.getUmask()),
                 request.getDevice()));
   }
 
@@ -326,50 +330,50 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 mutations.nowNanos(),
                 ask.caller(),
                 ask.target(),
-                Translation.size(request.getOffset()),
-                Translation.size(request.getLength()),
+                RequestMapper.size(request.getOffset()),
+                RequestMapper.size(request.getLength()),
                 request.getId().getSession(),
                 request.getExtend()));
   }
 
   @Override
   public void createFile(CreateFileRequest request, StreamObserver<WriteHandleReply> observer) {
-    Answers.begin(observer, "CreateFile", call -> content.createFile(request, call));
+    Responses.begin(observer, "CreateFile", call -> content.createFile(request, call));
   }
 
   @Override
   public void openForWrite(OpenForWriteRequest request, StreamObserver<WriteHandleReply> observer) {
-    Answers.begin(observer, "OpenForWrite", call -> content.openForWrite(request, call));
+    Responses.begin(observer, "OpenForWrite", call -> content.openForWrite(request, call));
   }
 
   @Override
   public void allocateChunks(
       AllocateChunksRequest request, StreamObserver<AllocateChunksReply> observer) {
-    Answers.begin(observer, "AllocateChunks", call -> content.allocateChunks(request, call));
+    Responses.begin(observer, "AllocateChunks", call -> content.allocateChunks(request, call));
   }
 
   @Override
   public void commitFile(CommitFileRequest request, StreamObserver<StatReply> observer) {
-    Answers.begin(observer, "CommitFile", call -> content.commitFile(request, call));
+    Responses.begin(observer, "CommitFile", call -> content.commitFile(request, call));
   }
 
   @Override
   public void cloneFile(CloneFileRequest request, StreamObserver<StatReply> observer) {
-    Answers.begin(observer, "CloneFile", call -> content.cloneFile(request, call));
+    Responses.begin(observer, "CloneFile", call -> content.cloneFile(request, call));
   }
 
   @Override
   public void cloneTree(CloneTreeRequest request, StreamObserver<CloneTreeReply> observer) {
-    Answers.begin(observer, "CloneTree", call -> content.cloneTree(request, call));
+    Responses.begin(observer, "CloneTree", call -> content.cloneTree(request, call));
   }
 
   @Override
   public void cloneRange(CloneRangeRequest request, StreamObserver<StatReply> observer) {
-    Answers.begin(observer, "CloneRange", call -> content.cloneRange(request, call));
+    Responses.begin(observer, "CloneRange", call -> content.cloneRange(request, call));
   }
 
   @Override
   public void concatenate(ConcatenateRequest request, StreamObserver<StatReply> observer) {
-    Answers.begin(observer, "Concatenate", call -> content.concatenate(request, call));
+    Responses.begin(observer, "Concatenate", call -> content.concatenate(request, call));
   }
 }

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.ReadHandles;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
@@ -25,23 +25,23 @@ import java.util.Optional;
 final class ReadCalls {
   private static final int EXTENTS_DEFAULT = 1_024;
 
-  private final Access access;
+  private final RequestResolver access;
   private final DelegatedReads reads;
   private final Replies replies;
   private final ReadHandles handles;
-  private final Targets targets;
+  private final TargetResolver targets;
 
-  ReadCalls(Access access, GroupCalls calls, Replies replies, ReadHandles handles) {
+  ReadCalls(RequestResolver access, GroupCalls calls, Replies replies, ReadHandles handles) {
     this.access = access;
     this.reads = new DelegatedReads(calls);
     this.replies = replies;
     this.handles = handles;
-    this.targets = new Targets(access, handles);
+    this.targets = new TargetResolver(access, handles);
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
     Optional<Duration> staleness = staleness(request);
-    Access.Place place = access.place(request.getFile().getNamespace(), staleness);
+    RequestResolver.Place place = access.place(request.getFile().getNamespace(), staleness);
     Caller caller = access.caller();
     FileTarget target = targets.of(request.getFile(), place, caller);
     boolean held = !request.getReadHandle().isEmpty();
@@ -51,10 +51,10 @@ final class ReadCalls {
             caller,
             target,
             held,
-            Translation.size(request.getFromOffset()),
-            asked <= 0 ? EXTENTS_DEFAULT : Math.min(asked, OpenForRead.EXTENTS_MAX),
+            RequestMapper.size(request.getFromOffset()),
+            asked <= 0 ? EXTENTS_DEFAULT : Math.min(asked, OpenForRead.MAX_EXTENTS),
             held ? heldVersion(request, target, caller) : request.getExpectedVersion());
-    HoldCalls.Holder holder = new HoldCalls.Holder(caller, request.getSession());
+    OpenFileLeaseCalls.Holder holder = new OpenFileLeaseCalls.Holder(caller, request.getSession());
     return reads.read(
         new DelegatedReads.Asked(
             place.replica(), caller.sessionOwner(), request.getDelegationLease(), staleness),
@@ -85,22 +85,25 @@ final class ReadCalls {
   /// Only the leader knows what is held and by whom.
   private static Optional<Duration> staleness(OpenFileRequest request) {
     Optional<Duration> staleness =
-        Translation.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
     boolean named =
         request.getSession() == 0
             && request.getReadHandle().isEmpty()
             && request.getFile().getHandle().isEmpty();
     if (staleness.isPresent() && !named) {
-      throw Translation.invalid("what is open already is read as it is now, not a little older");
+      throw RequestMapper.invalid("what is open already is read as it is now, not a little older");
     }
     return staleness;
   }
 
   /// Of a session that is named the file is held from now on.
   private static void hold(
-      StateReader view, Access.Place place, OpenForRead.Content content, HoldCalls.Holder holder) {
+      StateReader view,
+      RequestResolver.Place place,
+      OpenForRead.Content content,
+      OpenFileLeaseCalls.Holder holder) {
     if (holder.session() != 0) {
-      HoldCalls.requireOwn(view, holder.session(), holder.caller());
+      OpenFileLeaseCalls.requireOwn(view, holder.session(), holder.caller());
       Inode file = content.inode();
       place.replica().holds().opened(file.namespace(), file.id(), holder.session());
     }
@@ -109,7 +112,7 @@ final class ReadCalls {
   /// The version that the shown handle opens, which must be the expected one.
   private long heldVersion(OpenFileRequest request, FileTarget target, Caller caller) {
     if (!target.names().isEmpty()) {
-      throw Translation.invalid("with a read handle a file is named by its inode alone");
+      throw RequestMapper.invalid("with a read handle a file is named by its inode alone");
     }
     long version =
         handles.version(
@@ -117,7 +120,8 @@ final class ReadCalls {
             new ReadHandles.Shown(caller.principal(), target.namespace(), target.base()),
             access.rows().macSecrets());
     if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
-      throw new Failure(ErrorCode.CAPABILITY_REFUSED, "the read handle is for another version");
+      throw new RpcException(
+          ErrorCode.CAPABILITY_REFUSED, "the read handle is for another version");
     }
     return version;
   }

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
@@ -16,12 +16,12 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.ReadHandles;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
@@ -53,13 +53,13 @@ import org.jspecify.annotations.Nullable;
 /// from here to the socket only.
 public final class Replies {
   /// Bytes of a listing's page; far below what a message may hold.
-  private static final int PAGE_BYTES_MAX = 1 << 20;
+  private static final int MAX_PAGE_BYTES = 1 << 20;
 
   private final KeyRing keys;
-  private final Grants grants;
+  private final CapabilityIssuer grants;
   private final ReadHandles handles;
 
-  public Replies(KeyRing keys, Grants grants) {
+  public Replies(KeyRing keys, CapabilityIssuer grants) {
     this.keys = keys;
     this.grants = grants;
     this.handles = grants.readHandles();
@@ -68,7 +68,7 @@ public final class Replies {
   /// The chunks that a session may write into now.
   public record Handout(List<ChunkGrant> grants, List<NodeAddress> nodes) {}
 
-  static Attributes attributes(Inode inode, RootRows rows) {
+  static Attributes attributes(Inode inode, RootGroupSnapshot rows) {
     return Attributes.newBuilder()
         .setInode(inode.id().value())
         .setType(FileType.forNumber(inode.type().number()))
@@ -98,7 +98,7 @@ public final class Replies {
         .build();
   }
 
-  static StatReply stat(Inode inode, RootRows rows, long index) {
+  static StatReply stat(Inode inode, RootGroupSnapshot rows, long index) {
     return StatReply.newBuilder().setAttributes(attributes(inode, rows)).setIndex(index).build();
   }
 
@@ -115,10 +115,11 @@ public final class Replies {
   static Inode inode(StateReader state, int namespace, long id) {
     return state
         .get(Inode.key(namespace, new InodeId(id)))
-        .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
+        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
   }
 
-  static ListReply page(ListDirectory.Page page, RootRows rows, long index, boolean namesOnly) {
+  static ListReply page(
+      ListDirectory.Page page, RootGroupSnapshot rows, long index, boolean namesOnly) {
     ListReply.Builder reply = ListReply.newBuilder().setIndex(index).setMore(page.more());
     int bytes = 0;
     for (ListDirectory.Entry entry : page.entries()) {
@@ -128,7 +129,7 @@ public final class Replies {
               .setAttributes(namesOnly ? kind(entry.inode()) : attributes(entry.inode(), rows))
               .build();
       bytes += next.getSerializedSize();
-      if (bytes > PAGE_BYTES_MAX && reply.getEntriesCount() > 0) {
+      if (bytes > MAX_PAGE_BYTES && reply.getEntriesCount() > 0) {
         return reply.setMore(true).build();
       }
       reply.addEntries(next);
@@ -136,7 +137,8 @@ public final class Replies {
     return reply.build();
   }
 
-  public OpenFileReply open(OpenForRead.Content content, Caller caller, RootRows rows, long index) {
+  public OpenFileReply open(
+      OpenForRead.Content content, Caller caller, RootGroupSnapshot rows, long index) {
     OpenFileReply.Builder reply =
         OpenFileReply.newBuilder()
             .setAttributes(attributes(content.inode(), rows))
@@ -160,29 +162,29 @@ public final class Replies {
     for (InlineBytes bytes : content.inline()) {
       reply.addInline(
           InlineChunk.newBuilder()
-              .setChunk(Translation.chunk(bytes.chunk()))
-              .setSealed(UnsafeByteOperations.unsafeWrap(bytes.sealed())));
+              .setChunk(RequestMapper.chunk(bytes.chunk()))
+              .setSealed(UnsafeByteOperations.unsafeWrap(bytes.encrypted())));
     }
     for (Extent extent : content.extents()) {
       reply.addExtents(extent(extent, present(chunks.get(extent.chunk()), extent)));
     }
     content.keys().forEach(key -> reply.addKeys(key(key, content.namespace())));
-    return reply.addAllNodes(Grants.nodes(groups.values(), rows)).build();
+    return reply.addAllNodes(CapabilityIssuer.nodes(groups.values(), rows)).build();
   }
 
   private static CodedChunk coded(Chunk chunk, Chunk.Coded coded) {
     return CodedChunk.newBuilder()
-        .setChunk(Translation.chunk(chunk.id()))
+        .setChunk(RequestMapper.chunk(chunk.id()))
         .setData(coded.coding().data())
         .setParity(coded.coding().parity())
-        .setFirst(Translation.chunk(coded.first()))
+        .setFirst(RequestMapper.chunk(coded.first()))
         .build();
   }
 
   /// Names a chunk that no storage node has, or is to have.
   private static ChunkGrant placeless(ChunkId chunk, ChunkOperation operation) {
     return ChunkGrant.newBuilder()
-        .setChunk(Translation.chunk(chunk))
+        .setChunk(RequestMapper.chunk(chunk))
         .setPg(Chunk.INLINE)
         .setOperation(operation.number())
         .build();
@@ -196,16 +198,17 @@ public final class Replies {
     return row;
   }
 
-  public ChunkGrant readGrant(Chunk chunk, Caller caller, PlacementGroup group, RootRows rows) {
+  public ChunkGrant readGrant(
+      Chunk chunk, Caller caller, PlacementGroup group, RootGroupSnapshot rows) {
     return grants.grant(
-        new Grants.Right(
+        new CapabilityIssuer.Right(
             chunk.id(), ChunkOperation.READ, caller.principal(), readers(chunk, group, rows)),
         group,
         rows);
   }
 
   /// Where a chunk is read: at the members that surely have it, or, if none of these is up, at all.
-  static List<Integer> readers(Chunk chunk, PlacementGroup group, RootRows rows) {
+  static List<Integer> readers(Chunk chunk, PlacementGroup group, RootGroupSnapshot rows) {
     List<Integer> likely = group.having(chunk.epoch());
     boolean up = likely.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
     return up ? likely : group.nodes();
@@ -214,7 +217,7 @@ public final class Replies {
   private static io.skerry.proto.rpc.Extent extent(Extent extent, Chunk chunk) {
     return io.skerry.proto.rpc.Extent.newBuilder()
         .setOffset(extent.offset())
-        .setChunk(Translation.chunk(extent.chunk()))
+        .setChunk(RequestMapper.chunk(extent.chunk()))
         .setChunkOffset(extent.chunkOffset())
         .setLength(extent.length())
         .setKey(chunk.fileKey())
@@ -232,13 +235,17 @@ public final class Replies {
   /// What a writer needs: the file, the key that seals new chunks, and where they go. The outcome's
   /// ids are those of inode and file key.
   WriteHandleReply writeHandle(
-      View view, Access.Place place, Caller caller, GroupCalls.Applied applied, Writer writer) {
+      View view,
+      RequestResolver.Place place,
+      Caller caller,
+      GroupCalls.Applied applied,
+      Writer writer) {
     Namespace namespace = place.namespace();
     List<Long> ids = applied.outcome().ids();
     Inode inode = inode(view, namespace.id(), ids.get(0));
     io.skerry.metadata.model.FileKey key =
         view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), ids.get(1)))
-            .orElseThrow(() -> new Failure(ErrorCode.STALE, "it has been removed since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
     Handout handout = handout(view, applied.outcome().chunks(), caller, writer);
     long lifeMillis = ReadHandles.lifeMillis(view, caller, inode);
     return WriteHandleReply.newBuilder()
@@ -248,8 +255,8 @@ public final class Replies {
         .addAllNodes(handout.nodes())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
-        .setMinCopies(namespace.policy().minCopies())
-        .setInlineBytes(place.inlineRoom().fileBytesMax(view, namespace.policy()))
+        .setMinCopies(namespace.policy().minReplicas())
+        .setInlineBytes(place.inlineRoom().maxFileBytes(view, namespace.policy()))
         .setCompression(namespace.policy().compression().number())
         .setIndex(applied.index())
         .setHoldMillis((int) place.replica().holds().lifeMillis())
@@ -260,7 +267,7 @@ public final class Replies {
   }
 
   /// Read grants for those of the chunks that are there, whether something refers to them or not.
-  Handout kept(StateReader state, List<ChunkId> chunks, Caller caller, RootRows rows) {
+  Handout kept(StateReader state, List<ChunkId> chunks, Caller caller, RootGroupSnapshot rows) {
     List<ChunkGrant> made = new ArrayList<>(chunks.size());
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     for (ChunkId id : chunks) {
@@ -281,12 +288,12 @@ public final class Replies {
         groups.put(group.id(), group);
         made.add(
             grants.grant(
-                new Grants.Right(id, ChunkOperation.READ, caller.principal(), members),
+                new CapabilityIssuer.Right(id, ChunkOperation.READ, caller.principal(), members),
                 group,
                 rows));
       }
     }
-    return new Handout(made, Grants.nodes(groups.values(), rows));
+    return new Handout(made, CapabilityIssuer.nodes(groups.values(), rows));
   }
 
   /// File keys in clear, those that are still there.
@@ -300,7 +307,7 @@ public final class Replies {
   }
 
   /// The session that writes, and group 0's rows at the time of the reply.
-  public record Writer(long session, RootRows rows) {}
+  public record Writer(long session, RootGroupSnapshot rows) {}
 
   /// Write grants for the chunks that are still the session's; a chunk committed since has none.
   public Handout handout(StateReader state, List<ChunkId> chunks, Caller caller, Writer writer) {
@@ -324,7 +331,7 @@ public final class Replies {
         made.add(
             grants
                 .grant(
-                    new Grants.Right(
+                    new CapabilityIssuer.Right(
                         chunk,
                         right.operation(),
                         right.caller().principal(),
@@ -336,6 +343,6 @@ public final class Replies {
                 .build());
       }
     }
-    return new Handout(made, Grants.nodes(groups.values(), writer.rows()));
+    return new Handout(made, CapabilityIssuer.nodes(groups.values(), writer.rows()));
   }
 }

@@ -7,20 +7,20 @@ import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.command.session.AwaitSession;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.Voters;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CloseForWriteRequest;
@@ -50,29 +50,29 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Leases of clients over the wire. Renewing writes nothing, but for when members of placement
 /// groups begin or cease to wait for the session.
 public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
-  private static final int CLOSED_MAX = 1_000;
-  private static final int RELEASED_MAX = 1_000;
-  private static final int UNCOMMITTED_MAX = 4_096;
+  private static final int MAX_CLOSED = 1_000;
+  private static final int MAX_RELEASED = 1_000;
+  private static final int MAX_UNCOMMITTED = 4_096;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
 
   /// Whose AwaitSession is under way. One each: no call keeps a place for it.
   private final Set<String> noting = ConcurrentHashMap.newKeySet();
 
-  private final HoldCalls holds;
+  private final OpenFileLeaseCalls holds;
   private final Peers peers;
 
   /// @param keys and grants for those who read what is gone
   public SessionHandlers(
-      Access access,
+      RequestResolver access,
       GroupCalls calls,
       Mutations mutations,
       Peers peers,
       KeyRing keys,
-      Grants grants) {
-    this.holds = new HoldCalls(access, calls, keys, grants);
+      CapabilityIssuer grants) {
+    this.holds = new OpenFileLeaseCalls(access, calls, keys, grants);
     this.peers = peers;
     this.access = access;
     this.calls = calls;
@@ -81,15 +81,15 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
 
   @Override
   public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "OpenSession",
         () -> {
           GroupReplica replica = replica(request);
           Caller caller = access.caller();
-          MayWait.here();
+          BlockingPolicy.here();
           if (!mutations.leases(replica).admit(caller.principal())) {
-            throw new Failure(
+            throw new RpcException(
                 ErrorCode.BUSY, "this user has too many sessions; close some clients");
           }
           GroupCalls.Applied applied =
@@ -105,15 +105,15 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
               .setSession(applied.id())
               .setGroup(replica.group())
               .setLeaseMillis(mutations.leases(replica).leaseMillis())
-              .setServers(Voters.serverList(peers))
+              .setServers(AdvertisedServers.serverList(peers))
               .build();
         });
   }
 
   private GroupReplica replica(OpenSessionRequest request) {
     if (request.getGroup() != 0) {
-      if (Access.identity().role() != Role.WORKER) {
-        throw Translation.invalid("a session is opened for a namespace, or for group 0");
+      if (RequestResolver.identity().role() != Role.WORKER) {
+        throw RequestMapper.invalid("a session is opened for a namespace, or for group 0");
       }
       return access.leader(request.getGroup());
     }
@@ -125,7 +125,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   @Override
   public void renewSession(
       RenewSessionRequest request, StreamObserver<RenewSessionReply> observer) {
-    Answers.send(observer, "RenewSession", () -> renew(request));
+    Responses.send(observer, "RenewSession", () -> renew(request));
   }
 
   private RenewSessionReply renew(RenewSessionRequest request) {
@@ -137,7 +137,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     boolean rests = request.getIdle() && own.filter(SessionLeases::mayRest).isPresent();
     SessionLeases leases = mutations.leases(replica);
     if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
-      throw new Failure(ErrorCode.SESSION_LOST, "session " + id + " has ended");
+      throw new RpcException(ErrorCode.SESSION_LOST, "session " + id + " has ended");
     }
     leases.bearWith(id, Duration.ofMillis(request.getPatienceMillis()));
     noteAwaited(replica, caller, own.get(), request.getUncommittedList());
@@ -151,11 +151,11 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   /// was.
   private void noteAwaited(
       GroupReplica replica, Caller caller, Session session, List<UncommittedCopies> uncommitted) {
-    RootRows rows = access.rows();
+    RootGroupSnapshot rows = access.rows();
     List<Integer> groups =
         uncommitted.stream()
-            .limit(UNCOMMITTED_MAX)
-            .filter(copies -> reliesOnLeaving(rows, copies))
+            .limit(MAX_UNCOMMITTED)
+            .filter(replicas -> reliesOnLeaving(rows, replicas))
             .map(UncommittedCopies::getPg)
             .distinct()
             .sorted()
@@ -169,53 +169,53 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     }
   }
 
-  private static boolean reliesOnLeaving(RootRows rows, UncommittedCopies copies) {
-    return rows.placementGroup(copies.getPg())
-        .filter(group -> group.reliesOnLeaving(copies.getNodesList(), copies.getMinCopies()))
+  private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedCopies replicas) {
+    return rows.placementGroup(replicas.getPg())
+        .filter(group -> group.reliesOnLeaving(replicas.getNodesList(), replicas.getMinCopies()))
         .isPresent();
   }
 
   @Override
   public void holdFiles(HoldFilesRequest request, StreamObserver<HoldFilesReply> observer) {
-    Answers.send(observer, "HoldFiles", () -> holds.files(request));
+    Responses.send(observer, "HoldFiles", () -> holds.files(request));
   }
 
   @Override
   public void holdChunks(HoldChunksRequest request, StreamObserver<HoldChunksReply> observer) {
-    Answers.send(observer, "HoldChunks", () -> holds.chunks(request));
+    Responses.send(observer, "HoldChunks", () -> holds.chunks(request));
   }
 
   @Override
   public void closeForWrite(CloseForWriteRequest request, StreamObserver<MutationReply> observer) {
-    Answers.begin(observer, "CloseForWrite", call -> close(request, call));
+    Responses.begin(observer, "CloseForWrite", call -> close(request, call));
   }
 
-  private void close(CloseForWriteRequest request, Answers.Open<MutationReply> call) {
-    if (request.getInodesCount() > CLOSED_MAX) {
-      throw Translation.invalid("at most " + CLOSED_MAX + " files at once");
+  private void close(CloseForWriteRequest request, Responses.Open<MutationReply> call) {
+    if (request.getInodesCount() > MAX_CLOSED) {
+      throw RequestMapper.invalid("at most " + MAX_CLOSED + " files at once");
     }
-    Access.Place place = access.place(request.getNamespace());
+    RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
     CloseForWrite command =
         new CloseForWrite(
             caller,
             request.getId().getSession(),
             place.namespace().id(),
-            request.getInodesList().stream().map(Translation::inode).toList());
+            request.getInodesList().stream().map(RequestMapper::inode).toList());
     submit(new Mutations.Order(place, caller, request.getId(), command), call);
   }
 
   @Override
   public void releaseAllocations(
       ReleaseAllocationsRequest request, StreamObserver<MutationReply> observer) {
-    Answers.begin(observer, "ReleaseAllocations", call -> release(request, call));
+    Responses.begin(observer, "ReleaseAllocations", call -> release(request, call));
   }
 
-  private void release(ReleaseAllocationsRequest request, Answers.Open<MutationReply> call) {
-    if (Math.max(request.getChunksCount(), request.getKeysCount()) > RELEASED_MAX) {
-      throw Translation.invalid("at most " + RELEASED_MAX + " chunks and as many keys at once");
+  private void release(ReleaseAllocationsRequest request, Responses.Open<MutationReply> call) {
+    if (Math.max(request.getChunksCount(), request.getKeysCount()) > MAX_RELEASED) {
+      throw RequestMapper.invalid("at most " + MAX_RELEASED + " chunks and as many keys at once");
     }
-    Access.Place place = access.place(request.getNamespace());
+    RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
     ReleaseAllocations command =
         new ReleaseAllocations(
@@ -223,12 +223,12 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
             caller,
             request.getId().getSession(),
             place.namespace().id(),
-            request.getChunksList().stream().map(Translation::chunk).toList(),
+            request.getChunksList().stream().map(RequestMapper::chunk).toList(),
             request.getKeysList());
     submit(new Mutations.Order(place, caller, request.getId(), command), call);
   }
 
-  private void submit(Mutations.Order order, Answers.Open<MutationReply> call) {
+  private void submit(Mutations.Order order, Responses.Open<MutationReply> call) {
     mutations.submit(
         order,
         call,
@@ -242,7 +242,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
 
   @Override
   public void endSession(EndSessionRequest request, StreamObserver<MutationReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "EndSession",
         () -> {
@@ -255,7 +255,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
                     replica,
                     caller,
                     new EndSession(caller, request.getSession(), mutations.nowMillis()));
-          } while (applied.id() != 0 && GroupCalls.patienceMillis() > 0);
+          } while (applied.id() != 0 && GroupCalls.timeoutMillis() > 0);
           return MutationReply.newBuilder().setIndex(applied.index()).build();
         });
   }

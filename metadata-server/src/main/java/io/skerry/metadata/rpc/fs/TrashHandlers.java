@@ -4,14 +4,14 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.query.ListTrash;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.proto.rpc.EmptyTrashReply;
 import io.skerry.proto.rpc.EmptyTrashRequest;
@@ -28,13 +28,14 @@ import java.util.Optional;
 
 /// The trash over the wire.
 public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
   /// @param grants for the handles of open files
-  public TrashHandlers(Access access, GroupCalls calls, Mutations mutations, Grants grants) {
+  public TrashHandlers(
+      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -43,16 +44,16 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
 
   @Override
   public void listTrash(ListTrashRequest request, StreamObserver<ListTrashReply> observer) {
-    Answers.send(observer, "ListTrash", () -> list(request));
+    Responses.send(observer, "ListTrash", () -> list(request));
   }
 
   private ListTrashReply list(ListTrashRequest request) {
-    MayWait.here();
+    BlockingPolicy.here();
     FileCalls.Ask ask = files.resolve(root(request.getNamespace()));
     StringBuilder path = new StringBuilder();
-    request.getNamesList().forEach(name -> path.append('/').append(Translation.name(name)));
+    request.getNamesList().forEach(name -> path.append('/').append(RequestMapper.name(name)));
     long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
-    int limit = request.getLimit() <= 0 ? ListTrash.LIMIT_MAX : request.getLimit();
+    int limit = request.getLimit() <= 0 ? ListTrash.MAX_LIMIT : request.getLimit();
     ListTrash query =
         new ListTrash(ask.caller(), ask.place().namespace().id(), path.toString(), before, limit);
     ListTrash.Page page = calls.walk(ask.place().replica(), query::answer);
@@ -85,7 +86,7 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
         new FileCalls.Asked(request.getId(), request.getTarget()),
         ask -> {
           if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
-            throw new Failure(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
+            throw new RpcException(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
           }
           Optional<FileTarget> target =
               Optional.of(ask.target()).filter(named -> !named.names().isEmpty());
@@ -100,7 +101,7 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
 
   @Override
   public void emptyTrash(EmptyTrashRequest request, StreamObserver<EmptyTrashReply> observer) {
-    Answers.begin(
+    Responses.begin(
         observer,
         "EmptyTrash",
         call -> {

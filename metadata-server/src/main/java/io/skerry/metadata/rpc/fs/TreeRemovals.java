@@ -4,11 +4,11 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rules.inode.TreeInspection;
+import io.skerry.metadata.rules.inode.TreeDeleteCheck;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
@@ -19,18 +19,18 @@ import java.util.Optional;
 /// Inspects large trees outside of the commit loop before they are removed (ADR 0081). A call that
 /// runs out of time is repeated by its client, and goes on where it was.
 final class TreeRemovals {
-  private static final int INSPECTIONS_MAX = 256;
+  private static final int MAX_INSPECTIONS = 256;
 
   /// Longer than a client pauses between two attempts.
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
   /// Of a call's time, for the command itself.
   private static final long SPARED_MILLIS = 500;
 
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Cache<Wish, TreeInspection> inspections =
-      Caffeine.newBuilder().maximumSize(INSPECTIONS_MAX).expireAfterWrite(PAUSE_MAX).build();
+  private final Cache<Wish, TreeDeleteCheck> inspections =
+      Caffeine.newBuilder().maximumSize(MAX_INSPECTIONS).expireAfterWrite(MAX_PAUSE).build();
 
   private record Wish(Caller caller, FileTarget tree) {}
 
@@ -48,10 +48,10 @@ final class TreeRemovals {
     if (!replica.leading() || calls.readApplied(replica, command::prepare).isEmpty()) {
       return command;
     }
-    MayWait.here();
+    BlockingPolicy.here();
     ask.place().require(ask.caller(), NamespaceRole.WRITER);
     Wish wish = new Wish(ask.caller(), ask.target());
-    Optional<TreeInspection> known = Optional.ofNullable(inspections.getIfPresent(wish));
+    Optional<TreeDeleteCheck> known = Optional.ofNullable(inspections.getIfPresent(wish));
     while (true) {
       command = new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood, known);
       Optional<DeleteTree.Prepared> step = calls.walk(replica, command::prepare);
@@ -65,8 +65,8 @@ final class TreeRemovals {
       if (step.get().finished()) {
         return new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood, known);
       }
-      if (GroupCalls.patienceMillis() < SPARED_MILLIS) {
-        throw new Failure(
+      if (GroupCalls.timeoutMillis() < SPARED_MILLIS) {
+        throw new RpcException(
             ErrorCode.RETRY, "the tree is still being inspected; it takes a longer timeout");
       }
     }

@@ -7,15 +7,15 @@ import io.skerry.metadata.command.identity.RevokeAccessToken;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.Origin;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.AccessTokenInfo;
@@ -29,10 +29,10 @@ import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerCertificate;
-import io.skerry.transport.security.ShownToken;
+import io.skerry.transport.security.PresentedToken;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -43,18 +43,22 @@ import java.util.regex.Pattern;
 /// back: a stolen token makes no others.
 public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessTokenServiceImplBase {
   private static final Duration VALID_DEFAULT = Duration.ofDays(1);
-  private static final Duration VALID_MAX = Duration.ofDays(30);
-  private static final int LISTED_MAX = 10_000;
+  private static final Duration MAX_VALID = Duration.ofDays(30);
+  private static final int MAX_LISTED = 10_000;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final Voters voters;
+  private final AdvertisedServers voters;
 
   public AccessTokenHandlers(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      AdvertisedServers voters) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -65,18 +69,18 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   @Override
   public void createAccessToken(
       CreateAccessTokenRequest request, StreamObserver<CreateAccessTokenReply> observer) {
-    Answers.send(
+    Responses.send(
         observer, "CreateAccessToken", () -> create(request, access.root(), access.caller()));
   }
 
   private CreateAccessTokenReply create(
       CreateAccessTokenRequest request, GroupReplica root, Caller caller) {
     if (shownToken().isPresent()) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.ROLE_REFUSED, "an access token makes no others; use a certificate of your own");
     }
     User user = user(request.getUser());
-    RequestKey key = Translation.request(request.getId());
+    RequestKey key = RequestMapper.request(request.getId());
     byte[] secret =
         keys.tokenSecret(access.rows().macSecrets(), key.session() + "|" + key.number());
     String hash = HexFormat.of().formatHex(JoinHandlers.sha256(secret));
@@ -84,14 +88,14 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
         request.getValidSeconds() == 0
             ? VALID_DEFAULT
             : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
-    if (valid.compareTo(VALID_MAX) > 0) {
-      throw Translation.invalid(
-          "an access token is valid for at most " + VALID_MAX.toDays() + " days");
+    if (valid.compareTo(MAX_VALID) > 0) {
+      throw RequestMapper.invalid(
+          "an access token is valid for at most " + MAX_VALID.toDays() + " days");
     }
     TokenScope scope = new TokenScope(request.getReadOnly(), request.getNamespace());
     if (!scope.namespace().isEmpty()
         && access.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
-      throw new Failure(ErrorCode.NOT_FOUND, "no namespace \"" + scope.namespace() + '"');
+      throw new RpcException(ErrorCode.NOT_FOUND, "no namespace \"" + scope.namespace() + '"');
     }
     long now = mutations.nowMillis();
     AccessToken token =
@@ -102,7 +106,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
     AccessToken made =
         calls
             .readApplied(root, view -> view.get(token.key()))
-            .orElseThrow(() -> new Failure(ErrorCode.STALE, "the token was revoked since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the token was revoked since"));
     record("CreateAccessToken", user, made.id());
     JoinToken place =
         new JoinToken(
@@ -119,7 +123,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   @Override
   public void listAccessTokens(
       ListAccessTokensRequest request, StreamObserver<ListAccessTokensReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "ListAccessTokens",
         () -> {
@@ -128,7 +132,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
           User user = user(request.getUser());
           long now = mutations.nowMillis();
           ListAccessTokensReply.Builder reply = ListAccessTokensReply.newBuilder();
-          calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), LISTED_MAX)).stream()
+          calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), MAX_LISTED)).stream()
               .filter(token -> token.alive(now))
               .filter(token -> shownToken().map(token.id()::equals).orElse(true))
               .forEach(token -> reply.addTokens(info(token, user)));
@@ -139,7 +143,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   @Override
   public void revokeAccessToken(
       RevokeAccessTokenRequest request, StreamObserver<RevokeAccessTokenReply> observer) {
-    Answers.send(
+    Responses.send(
         observer, "RevokeAccessToken", () -> revoke(request, access.root(), access.caller()));
   }
 
@@ -147,10 +151,10 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
       RevokeAccessTokenRequest request, GroupReplica root, Caller caller) {
     String id = request.getToken();
     if (!ID.matcher(id).matches()) {
-      throw Translation.invalid("not the id of an access token: \"" + id + '"');
+      throw RequestMapper.invalid("not the id of an access token: \"" + id + '"');
     }
     if (shownToken().filter(own -> !own.equals(id)).isPresent()) {
-      throw new Failure(ErrorCode.ROLE_REFUSED, "an access token revokes no others");
+      throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token revokes no others");
     }
     User user = user(request.getUser());
     mutations.submit(
@@ -165,9 +169,9 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   /// The refusals are written by the interceptor.
   private static void record(String what, User user, String id) {
     Audit.record(
-        Access.identity().principal(),
+        RequestResolver.identity().principal(),
         what + ' ' + user.name() + ' ' + id,
-        Origin.address(),
+        RemoteAddressInterceptor.address(),
         "done");
   }
 
@@ -175,22 +179,23 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   private static Optional<String> shownToken() {
     return Optional.ofNullable(PeerCertificate.SHOWN.get())
         .flatMap(PeerCertificate::token)
-        .map(ShownToken::id);
+        .map(PresentedToken::id);
   }
 
   /// Whose tokens are meant: the caller's, or for an administrator anybody's.
   private User user(String wanted) {
-    String own = Access.identity().name();
+    String own = RequestResolver.identity().name();
     String name = wanted.isEmpty() ? own : wanted;
-    if (Access.identity().role() == Role.WORKER || Behalf.CLAIM.get() != null) {
-      throw new Failure(ErrorCode.ROLE_REFUSED, "only a user himself has to do with his tokens");
+    if (RequestResolver.identity().role() == Role.WORKER || Impersonation.CLAIM.get() != null) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "only a user himself has to do with his tokens");
     }
     if (!name.equals(own)) {
       access.admin();
     }
     return access
         .find(rows -> rows.user(name))
-        .orElseThrow(() -> new Failure(ErrorCode.NOT_FOUND, "no user \"" + name + '"'));
+        .orElseThrow(() -> new RpcException(ErrorCode.NOT_FOUND, "no user \"" + name + '"'));
   }
 
   private static AccessTokenInfo info(AccessToken token, User user) {

@@ -8,16 +8,16 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.Voters;
-import io.skerry.metadata.rpc.admission.FailureBudget;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.admission.FailureRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.Origin;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
@@ -48,23 +48,27 @@ import java.util.Optional;
 public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private static final String PROOF_PREFIX = "skerry-join-v1";
   private static final int SECRET_BYTES = 32;
-  private static final int KEY_BYTES_MAX = 256;
+  private static final int MAX_KEY_BYTES = 256;
   private static final int CURVE_BITS = 256;
-  private static final int HOSTS_MAX = 16;
+  private static final int MAX_HOSTS = 16;
   private static final int FAILURES_PER_SECOND = 20;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Voters voters;
+  private final AdvertisedServers voters;
   private final TokenExchange exchange;
-  private final FailureBudget budget = new FailureBudget(FAILURES_PER_SECOND);
+  private final FailureRateLimiter budget = new FailureRateLimiter(FAILURES_PER_SECOND);
 
   /// Refused exchanges that the audit log names; nobody is kept out by them.
-  private final FailureBudget audited = new FailureBudget(FAILURES_PER_SECOND);
+  private final FailureRateLimiter audited = new FailureRateLimiter(FAILURES_PER_SECOND);
 
   public JoinHandlers(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      AdvertisedServers voters) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
@@ -74,21 +78,30 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
 
   @Override
   public void join(JoinRequest request, StreamObserver<JoinReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "Join",
         () -> {
           if (budget.exhausted()) {
-            throw new Failure(ErrorCode.BUSY, "too many failed attempts to join; wait a second");
+            throw new RpcException(
+                ErrorCode.BUSY, "too many failed attempts to join; wait a second");
           }
           try {
             JoinReply reply = admit(request);
-            Audit.record(reply.getRole() + '/' + reply.getName(), "Join", Origin.address(), "done");
+            Audit.record(
+                reply.getRole() + '/' + reply.getName(),
+                "Join",
+                RemoteAddressInterceptor.address(),
+                "done");
             return reply;
-          } catch (Failure e) {
+          } catch (RpcException e) {
             if (!e.code().retryable()) {
               budget.spend();
-              Audit.record("unknown", "Join", Origin.address(), "refused: " + e.getMessage());
+              Audit.record(
+                  "unknown",
+                  "Join",
+                  RemoteAddressInterceptor.address(),
+                  "refused: " + e.getMessage());
             }
             throw e;
           }
@@ -99,7 +112,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   /// nobody else out.
   @Override
   public void exchange(JoinRequest request, StreamObserver<JoinReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "Exchange",
         () -> {
@@ -107,12 +120,16 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
           String who = Role.USER.word() + '/' + request.getUser();
           try {
             JoinReply reply = exchange.certificate(root, request, provenKey(request));
-            Audit.record(who, "Exchange", Origin.address(), "done");
+            Audit.record(who, "Exchange", RemoteAddressInterceptor.address(), "done");
             return reply;
-          } catch (Failure e) {
+          } catch (RpcException e) {
             if (!e.code().retryable() && !audited.exhausted()) {
               audited.spend();
-              Audit.record("unknown", "Exchange", Origin.address(), "refused: " + e.getMessage());
+              Audit.record(
+                  "unknown",
+                  "Exchange",
+                  RemoteAddressInterceptor.address(),
+                  "refused: " + e.getMessage());
             }
             throw e;
           }
@@ -131,7 +148,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
             .orElseThrow(() -> refusal(found, applicant));
     checkHosts(request, token);
     if (!token.role().server() && access.rows().user(token.name()).isEmpty()) {
-      throw new Failure(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
+      throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
     mutations.submitFree(
         root, Caller.SERVICE, new RedeemToken(hash, applicant, mutations.nowMillis()));
@@ -139,13 +156,13 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         calls
             .readApplied(root, view -> view.get(Token.key(hash)))
             .filter(row -> row.use().isPresent())
-            .orElseThrow(() -> new Failure(ErrorCode.TOKEN_REFUSED, "the token has expired"));
+            .orElseThrow(() -> new RpcException(ErrorCode.TOKEN_REFUSED, "the token has expired"));
     return certify(root, used, key, request.getHostsList());
   }
 
   /// This is where a theft shows, and asking for another token is the wrong answer to it.
-  private static Failure refusal(Optional<Token> token, byte[] applicant) {
-    String why =
+  private static RpcException refusal(Optional<Token> token, byte[] applicant) {
+    String reason =
         token
             .filter(row -> row.role().server())
             .filter(row -> row.use().filter(use -> !use.by(applicant)).isPresent())
@@ -155,33 +172,33 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
                         + " first skerry node revoke "
                         + row.name())
             .orElse("the token is unknown, used up or expired");
-    return new Failure(ErrorCode.TOKEN_REFUSED, why);
+    return new RpcException(ErrorCode.TOKEN_REFUSED, reason);
   }
 
   private GroupReplica root(JoinRequest request) {
     if (!request.getCluster().equals(voters.cluster())) {
-      throw new Failure(ErrorCode.WRONG_CLUSTER, "this is cluster " + voters.cluster());
+      throw new RpcException(ErrorCode.WRONG_CLUSTER, "this is cluster " + voters.cluster());
     }
     GroupReplica root = access.groups().root();
     if (!root.leading()) {
       String join = root.leaderAddress().flatMap(voters::joinOf).orElse("");
-      throw new Failure(ErrorCode.NOT_LEADER, "this server does not lead group 0", join);
+      throw new RpcException(ErrorCode.NOT_LEADER, "this server does not lead group 0", join);
     }
     return root;
   }
 
   /// The key that the caller has shown to hold.
   private static PublicKey provenKey(JoinRequest request) {
-    if (request.getPublicKey().size() > KEY_BYTES_MAX
+    if (request.getPublicKey().size() > MAX_KEY_BYTES
         || request.getSecret().size() != SECRET_BYTES) {
-      throw Translation.invalid("no token secret or no public key of curve P-256");
+      throw RequestMapper.invalid("no token secret or no public key of curve P-256");
     }
     try {
       byte[] encoded = request.getPublicKey().toByteArray();
       PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
       if (!(key instanceof ECPublicKey ec)
           || ec.getParams().getCurve().getField().getFieldSize() != CURVE_BITS) {
-        throw Translation.invalid("the public key is not of curve P-256");
+        throw RequestMapper.invalid("the public key is not of curve P-256");
       }
       Signature signature = Signature.getInstance("SHA256withECDSA");
       signature.initVerify(key);
@@ -189,21 +206,21 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
       signature.update(request.getSecret().toByteArray());
       signature.update(encoded);
       if (!signature.verify(request.getProof().toByteArray())) {
-        throw new Failure(ErrorCode.TOKEN_REFUSED, "the proof is not of the key shown");
+        throw new RpcException(ErrorCode.TOKEN_REFUSED, "the proof is not of the key shown");
       }
       return key;
     } catch (GeneralSecurityException e) {
-      throw Translation.invalid("public key or proof cannot be read");
+      throw RequestMapper.invalid("public key or proof cannot be read");
     }
   }
 
   private static void checkHosts(JoinRequest request, Token token) {
     boolean fit =
-        request.getHostsCount() <= HOSTS_MAX
+        request.getHostsCount() <= MAX_HOSTS
             && request.getHostsList().stream().allMatch(CertificateAuthority::host);
     if (token.role().server() && !fit) {
-      throw Translation.invalid(
-          "hosts must be at most " + HOSTS_MAX + " DNS names or IP addresses");
+      throw RequestMapper.invalid(
+          "hosts must be at most " + MAX_HOSTS + " DNS names or IP addresses");
     }
   }
 
@@ -255,7 +272,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         access
             .rows()
             .cluster()
-            .orElseThrow(() -> new Failure(ErrorCode.RETRY, "the cluster is being set up"));
+            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is being set up"));
     reply
         .setIncarnation(cluster.incarnation())
         .setDataGroups(cluster.dataGroups())

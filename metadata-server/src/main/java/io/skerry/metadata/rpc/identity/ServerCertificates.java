@@ -5,7 +5,7 @@ import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.Origin;
+import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.HeartbeatReply;
@@ -56,7 +56,8 @@ public final class ServerCertificates {
         throw new GeneralSecurityException("by the leader's clock it is too early for that");
       }
       X509Certificate next = authority(root).renew(present, now.minus(EARLIER));
-      Audit.record(caller.principal(), "RenewCertificate", Origin.address(), "done");
+      Audit.record(
+          caller.principal(), "RenewCertificate", RemoteAddressInterceptor.address(), "done");
       return reply.toBuilder()
           .setCertificateChain(Pem.encode("CERTIFICATE", next.getEncoded()))
           .build();

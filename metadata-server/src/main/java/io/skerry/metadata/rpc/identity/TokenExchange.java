@@ -4,9 +4,9 @@ import io.skerry.metadata.command.identity.AccessTokens;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Voters;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
@@ -30,7 +30,7 @@ import java.util.Optional;
 /// and every leader can answer.
 final class TokenExchange {
   /// Long enough for a client to notice that a certificate ends, and to ask for the next.
-  private static final Duration LIFE_MIN = Duration.ofSeconds(10);
+  private static final Duration MIN_LIFE = Duration.ofSeconds(10);
 
   /// Certificates within the life of a token; that of a short one is looked at again sooner.
   private static final int CERTIFICATES = 4;
@@ -38,9 +38,9 @@ final class TokenExchange {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final ServerCertificates certificates;
-  private final Voters voters;
+  private final AdvertisedServers voters;
 
-  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, Voters voters) {
+  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, AdvertisedServers voters) {
     this.calls = calls;
     this.mutations = mutations;
     this.certificates = new ServerCertificates(calls, keys);
@@ -61,7 +61,7 @@ final class TokenExchange {
             .filter(found -> found.token().alive(now))
             .orElseThrow(
                 () ->
-                    new Failure(
+                    new RpcException(
                         ErrorCode.TOKEN_REFUSED,
                         "the access token is unknown, revoked or expired; make a new one with:"
                             + " skerry token create access"));
@@ -101,9 +101,9 @@ final class TokenExchange {
   private static Duration life(AccessToken token, long now) {
     Duration part =
         Duration.ofMillis((token.expiresAtMillis() - token.createdAtMillis()) / CERTIFICATES);
-    Duration wanted = part.compareTo(LIFE_MIN) < 0 ? LIFE_MIN : part;
+    Duration wanted = part.compareTo(MIN_LIFE) < 0 ? MIN_LIFE : part;
     Duration left = Duration.ofMillis(token.expiresAtMillis() - now);
-    return List.of(wanted, left, AccessTokens.CERTIFICATE_LIFE_MAX).stream()
+    return List.of(wanted, left, AccessTokens.MAX_CERTIFICATE_LIFE).stream()
         .min(Duration::compareTo)
         .orElseThrow();
   }

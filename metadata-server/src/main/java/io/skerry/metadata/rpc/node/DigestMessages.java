@@ -1,9 +1,9 @@
 package io.skerry.metadata.rpc.node;
 
-import io.skerry.metadata.maintenance.antientropy.Answer;
-import io.skerry.metadata.maintenance.antientropy.Convergence;
-import io.skerry.metadata.maintenance.antientropy.Question;
-import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
+import io.skerry.metadata.maintenance.antientropy.DigestProbe;
+import io.skerry.metadata.maintenance.antientropy.DigestResult;
+import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.proto.rpc.DigestAnswer;
 import io.skerry.proto.rpc.DigestQuestion;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
@@ -15,56 +15,59 @@ import java.util.Optional;
 /// What storage nodes are asked about their chunks, and what they say, on the wire.
 final class DigestMessages {
   /// Answers, named chunks and placement groups that a heartbeat brings at most.
-  private static final int ANSWERS_MAX = 256;
+  private static final int MAX_RESPONSES = 256;
 
-  private static final int CHUNKS_MAX = 8 * Answer.LISTED_MAX;
-  private static final int PLACEMENT_GROUPS_MAX = 4_096;
+  private static final int MAX_CHUNKS = 8 * DigestResult.MAX_LISTED;
+  private static final int MAX_PLACEMENT_GROUPS = 4_096;
 
   private DigestMessages() {}
 
   /// Hands over what a heartbeat says; answers what shall be asked next.
   static List<DigestQuestion> exchange(
-      Convergence convergence, int node, GroupHeartbeatRequest request) {
+      AntiEntropy convergence, int node, GroupHeartbeatRequest request) {
     long chunks = request.getDigestsList().stream().mapToLong(DigestAnswer::getChunksCount).sum();
-    if (request.getDigestsCount() > ANSWERS_MAX
-        || chunks > CHUNKS_MAX
-        || request.getPlacementGroupsCount() > PLACEMENT_GROUPS_MAX) {
+    if (request.getDigestsCount() > MAX_RESPONSES
+        || chunks > MAX_CHUNKS
+        || request.getPlacementGroupsCount() > MAX_PLACEMENT_GROUPS) {
       convergence.malformed(node, "it said more than it was asked");
       return List.of();
     }
-    List<Answer> answers = request.getDigestsList().stream().map(DigestMessages::answer).toList();
-    return convergence.heartbeat(node, request.getPlacementGroupsList(), answers).stream()
+    List<DigestResult> responses =
+        request.getDigestsList().stream().map(DigestMessages::answer).toList();
+    return convergence.heartbeat(node, request.getPlacementGroupsList(), responses).stream()
         .map(DigestMessages::message)
         .toList();
   }
 
-  private static Answer answer(DigestAnswer message) {
+  private static DigestResult answer(DigestAnswer message) {
     Optional<ChunkId> until =
-        message.hasUntil() ? Optional.of(Translation.chunk(message.getUntil())) : Optional.empty();
-    return new Answer(
+        message.hasUntil()
+            ? Optional.of(RequestMapper.chunk(message.getUntil()))
+            : Optional.empty();
+    return new DigestResult(
         message.getNumber(),
         new ChunkDigest(message.getCount(), message.getHigh(), message.getLow()),
         message.getChunksList().stream()
             .map(
                 held ->
-                    new Answer.Held(
-                        Translation.chunk(held.getChunk()), held.getLength(), held.getChecksum()))
+                    new DigestResult.Held(
+                        RequestMapper.chunk(held.getChunk()), held.getLength(), held.getChecksum()))
             .toList(),
         until);
   }
 
-  private static DigestQuestion message(Question question) {
+  private static DigestQuestion message(DigestProbe question) {
     DigestQuestion.Builder message =
         DigestQuestion.newBuilder()
             .setNumber(question.number())
             .setPg(question.pg())
-            .setTo(Translation.chunk(question.to()))
+            .setTo(RequestMapper.chunk(question.to()))
             .setWhole(question.whole())
             .setList(question.list());
     if (!question.whole()) {
-      message.setFrom(Translation.chunk(question.from()));
+      message.setFrom(RequestMapper.chunk(question.from()));
     }
-    question.except().forEach(chunk -> message.addExcept(Translation.chunk(chunk)));
+    question.except().forEach(chunk -> message.addExcept(RequestMapper.chunk(chunk)));
     return message.build();
   }
 }

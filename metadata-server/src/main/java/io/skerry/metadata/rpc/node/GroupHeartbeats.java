@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.replication.ConfirmTasks;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Failure;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.DigestQuestion;
@@ -26,42 +26,42 @@ import org.slf4j.LoggerFactory;
 /// What a storage node tells the leader of a data group, and what it is told.
 final class GroupHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHeartbeats.class);
-  private static final int REPORTS_MAX = 4_096;
+  private static final int MAX_REPORTS = 4_096;
 
   /// While there is more to do than fits into one answer.
   private static final int NEXT_MILLIS_BUSY = 100;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Grants grants;
+  private final CapabilityIssuer grants;
   private final MembershipHandlers.Leader leader;
-  private final DamageReports damage;
-  private final Instructions instructions;
-  private final ProgressMarks marks;
+  private final CorruptionReports damage;
+  private final NodeTaskMessages instructions;
+  private final ProgressTokens marks;
 
   GroupHeartbeats(
-      Access access,
+      RequestResolver access,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      Grants grants,
+      CapabilityIssuer grants,
       MembershipHandlers.Leader leader) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
     this.grants = grants;
     this.leader = leader;
-    this.damage = new DamageReports(calls, mutations);
+    this.damage = new CorruptionReports(calls, mutations);
     this.instructions =
-        new Instructions(access, mutations, grants, leader.cluster(), leader.convergences());
-    this.marks = new ProgressMarks(access, calls, keys, leader.setBack());
+        new NodeTaskMessages(access, mutations, grants, leader.cluster(), leader.convergences());
+    this.marks = new ProgressTokens(access, calls, keys, leader.setBack());
   }
 
   GroupHeartbeatReply answer(GroupHeartbeatRequest request) {
     GroupReplica replica = access.leader(request.getGroup());
     access.refuseGone();
-    Node node = checkNode(request, Access.identity());
+    Node node = checkNode(request, RequestResolver.identity());
     ByteString mark = marks.exchange(replica, request.getMark());
     confirm(replica, node, request);
     damage.take(replica, node, request);
@@ -86,7 +86,8 @@ final class GroupHeartbeats {
 
   private Node checkNode(GroupHeartbeatRequest request, PeerIdentity identity) {
     if (request.getIncarnation() != leader.incarnation()) {
-      throw new Failure(ErrorCode.WRONG_CLUSTER, "this is incarnation " + leader.incarnation());
+      throw new RpcException(
+          ErrorCode.WRONG_CLUSTER, "this is incarnation " + leader.incarnation());
     }
     return access
         .find(rows -> rows.node(request.getNode()))
@@ -94,15 +95,15 @@ final class GroupHeartbeats {
         .filter(node -> node.name().equals(identity.name()))
         .orElseThrow(
             () ->
-                new Failure(
+                new RpcException(
                     ErrorCode.ROLE_REFUSED,
                     identity.principal() + " is not node " + request.getNode()));
   }
 
   private void confirm(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     int reports = request.getDeletedCount() + request.getFetchedCount();
-    if (reports > REPORTS_MAX || request.getFailedCount() > REPORTS_MAX) {
-      throw Translation.invalid("a heartbeat reports at most " + REPORTS_MAX + " tasks");
+    if (reports > MAX_REPORTS || request.getFailedCount() > MAX_REPORTS) {
+      throw RequestMapper.invalid("a heartbeat reports at most " + MAX_REPORTS + " tasks");
     }
     if (request.getFailedCount() > 0) {
       LOG.atWarn()
@@ -121,7 +122,7 @@ final class GroupHeartbeats {
           Caller.SERVICE,
           new ConfirmTasks(
               node.id(),
-              request.getDeletedList().stream().map(Translation::chunk).toList(),
+              request.getDeletedList().stream().map(RequestMapper::chunk).toList(),
               fetched));
     }
   }

@@ -5,26 +5,26 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.SetNodeState;
-import io.skerry.metadata.maintenance.antientropy.Convergences;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeProbes;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Voters;
-import io.skerry.metadata.rpc.audit.Origin;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.ServerCertificates;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.metadata.security.KeysHeld;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.HeartbeatReply;
@@ -51,14 +51,14 @@ public final class MembershipHandlers
 
   /// A node whose clock differs by more is not let in. One that runs is, since rights are judged by
   /// the leader's time; but who starts it is there to set the clock.
-  private static final Duration SKEW_MAX = Duration.ofSeconds(30);
+  private static final Duration MAX_SKEW = Duration.ofSeconds(30);
 
-  private static final int LINE_CHARS_MAX = 2_000;
+  private static final int MAX_LINE_CHARS = 2_000;
 
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final Grants grants;
+  private final CapabilityIssuer grants;
   private final Leader leader;
   private final PeerCalls peers;
   private final ServerCertificates certificates;
@@ -71,18 +71,18 @@ public final class MembershipHandlers
   public record Leader(
       String cluster,
       long incarnation,
-      NodeLedger ledger,
+      HeartbeatTracker ledger,
       Peers peers,
       Duration nodeLease,
-      Convergences convergences,
+      AntiEntropyGroups convergences,
       Consumer<String> setBack) {}
 
   public MembershipHandlers(
-      Access access,
+      RequestResolver access,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      Grants grants,
+      CapabilityIssuer grants,
       Leader leader) {
     this.access = access;
     this.mutations = mutations;
@@ -96,28 +96,29 @@ public final class MembershipHandlers
 
   @Override
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "Heartbeat",
         () -> {
-          PeerIdentity identity = Access.identity();
+          PeerIdentity identity = RequestResolver.identity();
           checkIdentity(request, identity);
           GroupReplica root = access.root();
           leader
               .ledger()
               .twins()
-              .heard(identity.principal(), request.getProcess(), Origin.address());
+              .heard(
+                  identity.principal(), request.getProcess(), RemoteAddressInterceptor.address());
           Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
           boolean metadata = identity.role() == Role.METADATA;
           // A metadata server of this cluster may be the one that is right: it must be heard.
           boolean refusable =
               request.getStarting() && (!metadata || peers.newcomer(request.getName()));
-          NodeLedger.Report report =
-              new NodeLedger.Report(
+          HeartbeatTracker.Report report =
+              new HeartbeatTracker.Report(
                   space,
                   skewMillis(request, refusable),
                   certificateLeft(request),
-                  new KeysHeld(
+                  new AvailableMasterKeys(
                       request.getMasterKeysList(),
                       request.getMasterVersion(),
                       request.getKeyProblem()),
@@ -131,7 +132,7 @@ public final class MembershipHandlers
                 : certificates.with(root, request, identity, reply);
           }
           if (access.rows().cluster().isEmpty()) {
-            throw new Failure(ErrorCode.RETRY, "the cluster is being set up");
+            throw new RpcException(ErrorCode.RETRY, "the cluster is being set up");
           }
           int node = note(root, request, identity.role(), space);
           leader.ledger().heard(node, report);
@@ -146,7 +147,7 @@ public final class MembershipHandlers
   private void checkIdentity(HeartbeatRequest request, PeerIdentity identity) {
     if (!request.getCluster().equals(leader.cluster())
         || Long.compareUnsigned(request.getIncarnation(), leader.incarnation()) > 0) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.WRONG_CLUSTER,
           "this is incarnation %d of cluster %s, the node is of %d of %s"
               .formatted(
@@ -157,7 +158,7 @@ public final class MembershipHandlers
     }
     if (!request.getName().equals(identity.name())
         || !request.getRole().equals(identity.role().word())) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           "the certificate is of %s, the heartbeat of %s/%s"
               .formatted(identity.principal(), request.getRole(), request.getName()));
@@ -170,14 +171,14 @@ public final class MembershipHandlers
     int supported = request.getFormatLevel();
     Optional<String> reason = FormatLevel.incompatibility(access.rows().formatLevel(), supported);
     if (reason.isPresent()) {
-      throw new Failure(ErrorCode.ROLE_REFUSED, reason.get());
+      throw new RpcException(ErrorCode.ROLE_REFUSED, reason.get());
     }
     return supported;
   }
 
   /// As one line of bounded length, whatever a node sends.
   private static String oneLine(String all) {
-    String told = all.length() > LINE_CHARS_MAX ? all.substring(0, LINE_CHARS_MAX) + "..." : all;
+    String told = all.length() > MAX_LINE_CHARS ? all.substring(0, MAX_LINE_CHARS) + "..." : all;
     return told.replaceAll("\\p{Cntrl}", " ");
   }
 
@@ -192,8 +193,8 @@ public final class MembershipHandlers
   private long skewMillis(HeartbeatRequest request, boolean refusable) {
     long now = mutations.nowMillis();
     long skewMillis = request.getClockMillis() - now;
-    if (refusable && Math.abs(skewMillis) > SKEW_MAX.toMillis()) {
-      throw new Failure(
+    if (refusable && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
+      throw new RpcException(
           ErrorCode.CLOCK_SKEW,
           "the node's clock says %s, the metadata leader's %s; set one of them right"
               .formatted(
@@ -238,7 +239,7 @@ public final class MembershipHandlers
     if (node.up()
         && !node.address().equals(request.getAddress())
         && leader.ledger().leased(node.id(), leader.nodeLease())) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.RETRY,
           "a node %s runs at %s; stop one of the two".formatted(node.name(), node.address()));
     }
@@ -251,7 +252,7 @@ public final class MembershipHandlers
       return;
     }
     if (node.role() == Role.STORAGE && !place.site().equals(node.place().site())) {
-      throw new Failure(
+      throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           "node %s is at site %s; to move it, drain it and join under another name"
               .formatted(node.name(), node.place().site()));
@@ -272,7 +273,7 @@ public final class MembershipHandlers
             .setLeaseMillis((int) leader.nodeLease().toMillis())
             .setFormatLevel(access.rows().formatLevel())
             .setCapabilityMillis(grants.validityMillis())
-            .setServers(Voters.serverList(leader.peers()));
+            .setServers(AdvertisedServers.serverList(leader.peers()));
     if (role != Role.METADATA) {
       access.groups().data().forEach(replica -> reply.addGroups(replica.group()));
     }
@@ -329,12 +330,12 @@ public final class MembershipHandlers
   /// Whether a capability may still live that was given before the revocation; no new one is given.
   private boolean recent(long revokedAtMillis) {
     long age = mutations.nowMillis() - revokedAtMillis;
-    return age < 2L * grants.validityMillis() + SKEW_MAX.toMillis();
+    return age < 2L * grants.validityMillis() + MAX_SKEW.toMillis();
   }
 
   @Override
   public void groupHeartbeat(
       GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> observer) {
-    Answers.send(observer, "GroupHeartbeat", () -> groups.answer(request));
+    Responses.send(observer, "GroupHeartbeat", () -> groups.answer(request));
   }
 }

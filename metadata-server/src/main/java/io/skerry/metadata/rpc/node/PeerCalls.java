@@ -2,15 +2,15 @@ package io.skerry.metadata.rpc.node;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.cluster.RegisterPeer;
-import io.skerry.metadata.membership.LeaderFitness;
-import io.skerry.metadata.membership.NodeLedger;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.raft.transport.PeerReach;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Voters;
-import io.skerry.metadata.rpc.auth.Access;
+import io.skerry.metadata.raft.transport.PeerReachability;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.HeartbeatReply;
@@ -26,11 +26,11 @@ import org.slf4j.LoggerFactory;
 final class PeerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
 
-  private final Access access;
+  private final RequestResolver access;
   private final Mutations mutations;
   private final MembershipHandlers.Leader leader;
 
-  PeerCalls(Access access, Mutations mutations, MembershipHandlers.Leader leader) {
+  PeerCalls(RequestResolver access, Mutations mutations, MembershipHandlers.Leader leader) {
     this.access = access;
     this.mutations = mutations;
     this.leader = leader;
@@ -41,7 +41,7 @@ final class PeerCalls {
     return !access.rows().peersEver().isEmpty() && access.rows().peer(name).isEmpty();
   }
 
-  HeartbeatReply reply(HeartbeatRequest request, NodeLedger.Report report) {
+  HeartbeatReply reply(HeartbeatRequest request, HeartbeatTracker.Report report) {
     Optional<Peer> known = access.rows().peer(request.getName());
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
@@ -69,14 +69,15 @@ final class PeerCalls {
         .isPresent()) {
       register(request);
     }
-    PeerReach reach =
-        new PeerReach(Set.copyOf(request.getReachedList()), Set.copyOf(request.getMissedList()));
+    PeerReachability reach =
+        new PeerReachability(
+            Set.copyOf(request.getReachedList()), Set.copyOf(request.getMissedList()));
     if (!leader.ledger().voterReported(request.getName(), report, reach)) {
-      throw new Failure(ErrorCode.RETRY, "the cluster is being set up");
+      throw new RpcException(ErrorCode.RETRY, "the cluster is being set up");
     }
     return reply
-        .addAllUnfitServers(LeaderFitness.unfit(leader.ledger()))
-        .setServers(Voters.serverList(leader.peers()))
+        .addAllUnfitServers(LeaderEligibility.unfit(leader.ledger()))
+        .setServers(AdvertisedServers.serverList(leader.peers()))
         .build();
   }
 

@@ -1,30 +1,30 @@
 package io.skerry.metadata.rpc.worker;
 
 import io.grpc.stub.StreamObserver;
+import io.skerry.metadata.command.compaction.AdvanceCompactionCandidate;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
-import io.skerry.metadata.command.compaction.SettleFragmented;
 import io.skerry.metadata.command.session.AllocateChunks;
-import io.skerry.metadata.maintenance.compaction.CompactionDesk;
+import io.skerry.metadata.maintenance.compaction.CompactionScheduler;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
-import io.skerry.metadata.rpc.Answers;
-import io.skerry.metadata.rpc.Failure;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
-import io.skerry.metadata.rpc.auth.Access;
-import io.skerry.metadata.rpc.auth.Grants;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.ContentCalls;
 import io.skerry.metadata.rpc.fs.Replies;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
-import io.skerry.metadata.rules.extent.Stretch;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
@@ -51,73 +51,78 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   private static final int NEXT_MILLIS = 2_000;
 
   /// Marked areas in which nothing is found to do, for one call.
-  private static final int LOOKS_MAX = 16;
+  private static final int MAX_LOOKS = 16;
 
   /// Compaction goes first, but may never be done: databases make pieces all the time.
   private static final int CODING_FIRST_ONE_IN = 4;
 
-  private final Access access;
+  private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final Replies replies;
   private final ContentCalls contents;
   private final SecureRandom random = new SecureRandom();
-  private final Map<Integer, CompactionDesk> desks = new ConcurrentHashMap<>();
-  private final GivenTasks<List<Extent>> given = new GivenTasks<>();
-  private final CodingTasks coding;
-  private final RecodingTasks recoding;
+  private final Map<Integer, CompactionScheduler> desks = new ConcurrentHashMap<>();
+  private final AssignedTasks<List<Extent>> given = new AssignedTasks<>();
+  private final ErasureCodingTasks coding;
+  private final TranscodeTasks transcode;
 
   public TaskHandlers(
-      Access access, GroupCalls calls, Mutations mutations, KeyRing keys, Grants grants) {
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      CapabilityIssuer grants) {
     this.access = access;
     this.calls = calls;
     this.mutations = mutations;
     this.replies = new Replies(keys, grants);
     this.contents = new ContentCalls(access, mutations, keys, grants);
-    this.coding = new CodingTasks(access, calls, mutations, grants, replies);
-    this.recoding = new RecodingTasks(access, calls, mutations);
+    this.coding = new ErasureCodingTasks(access, calls, mutations, grants, replies);
+    this.transcode = new TranscodeTasks(access, calls, mutations);
   }
 
   @Override
   public void takeTask(TakeTaskRequest request, StreamObserver<TakeTaskReply> observer) {
-    Answers.send(observer, "TakeTask", () -> take(request));
+    Responses.send(observer, "TakeTask", () -> take(request));
   }
 
   private TakeTaskReply take(TakeTaskRequest request) {
-    MayWait.here(); // before anything is given away
+    BlockingPolicy.here(); // before anything is given away
     GroupReplica replica = access.leader(request.getGroup());
     Caller caller = access.caller();
-    CompactionDesk desk = desk(replica);
+    CompactionScheduler scheduler = desk(replica);
     if (!request.hasId()) {
       boolean waiting =
           (!access.paused(Job.COMPACTION)
-                  && calls.readApplied(replica, view -> desk.waiting(view, mutations.nowMillis())))
+                  && calls.readApplied(
+                      replica, view -> scheduler.waiting(view, mutations.nowMillis())))
               || coding.waiting(replica)
-              || recoding.waiting(replica);
+              || transcode.waiting(replica);
       return TakeTaskReply.newBuilder().setWaiting(waiting).setNextMillis(NEXT_MILLIS).build();
     }
     if (random.nextInt(CODING_FIRST_ONE_IN) == 0
-        && (coding.waiting(replica) || recoding.waiting(replica))) {
+        && (coding.waiting(replica) || transcode.waiting(replica))) {
       Optional<TakeTaskReply> task = code(replica, caller, request);
       if (task.isPresent()) {
         return task.get();
       }
     }
-    for (int look = 0; look < LOOKS_MAX; look++) {
-      Optional<Fragmented> area =
+    for (int look = 0; look < MAX_LOOKS; look++) {
+      Optional<CompactionCandidate> area =
           access.paused(Job.COMPACTION)
               ? Optional.empty()
-              : calls.readApplied(replica, view -> desk.take(view, mutations.nowMillis()));
+              : calls.readApplied(replica, view -> scheduler.take(view, mutations.nowMillis()));
       if (area.isEmpty()) {
         return code(replica, caller, request)
             .orElse(TakeTaskReply.newBuilder().setNextMillis(NEXT_MILLIS).build());
       }
-      Optional<Stretch> found = look(replica, area.get());
+      Optional<CompactionRange> found = look(replica, area.get());
       if (found.isPresent()) {
         Order order = new Order(replica, caller, request);
-        TakeTaskReply reply = compact(order, desk.part(area.get(), found.get()));
+        TakeTaskReply reply = compact(order, scheduler.part(area.get(), found.get()));
         if (!reply.hasCompact()) {
-          desk.finished(area.get().key(), /* changed= */ true, mutations.nowMillis());
+          scheduler.finished(area.get().key(), /* changed= */ true, mutations.nowMillis());
         }
         return reply;
       }
@@ -132,29 +137,30 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     if (cutting.isPresent()) {
       return cutting;
     }
-    return recoding
+    return transcode
         .take(replica)
-        .map(it -> compact(new Order(replica, caller, recoding.sparing(replica, request)), it));
+        .map(it -> compact(new Order(replica, caller, transcode.sparing(replica, request)), it));
   }
 
-  private CompactionDesk desk(GroupReplica replica) {
-    return desks.computeIfAbsent(replica.group(), group -> new CompactionDesk());
+  private CompactionScheduler desk(GroupReplica replica) {
+    return desks.computeIfAbsent(replica.group(), group -> new CompactionScheduler());
   }
 
   /// What is to be done in an area; if it is nothing the mark is settled.
-  private Optional<Stretch> look(GroupReplica replica, Fragmented area) {
-    Stretch.Look look =
+  private Optional<CompactionRange> look(GroupReplica replica, CompactionCandidate area) {
+    CompactionRange.Look look =
         calls.readApplied(
             replica,
             view -> {
               Optional<Namespace> namespace =
                   view.get(Namespace.key(area.namespace())).filter(row -> !row.erased());
               return namespace.isEmpty()
-                  ? new Stretch.Look(Optional.empty(), area.end())
-                  : Stretch.look(view, area, namespace.get().policy().chunkBytes());
+                  ? new CompactionRange.Look(Optional.empty(), area.end())
+                  : CompactionRange.look(view, area, namespace.get().policy().chunkBytes());
             });
     if (look.found().isEmpty()) {
-      mutations.submitFree(replica, Caller.SERVICE, new SettleFragmented(area, look.next()));
+      mutations.submitFree(
+          replica, Caller.SERVICE, new AdvanceCompactionCandidate(area, look.next()));
       desk(replica).finished(area.key(), /* changed= */ false, mutations.nowMillis());
     }
     return look.found();
@@ -162,10 +168,10 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
 
   private record Order(GroupReplica replica, Caller caller, TakeTaskRequest request) {}
 
-  private TakeTaskReply compact(Order order, Stretch stretch) {
+  private TakeTaskReply compact(Order order, CompactionRange stretch) {
     TakeTaskRequest request = order.request();
-    ChunkDemand demand =
-        new ChunkDemand(
+    AllocationRequest demand =
+        new AllocationRequest(
             request.getId().getSession(),
             1,
             random.nextLong(),
@@ -178,7 +184,8 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     return calls.readApplied(order.replica(), view -> answer(view, order, stretch, applied));
   }
 
-  private TakeTaskReply answer(View view, Order order, Stretch stretch, GroupCalls.Applied applied)
+  private TakeTaskReply answer(
+      View view, Order order, CompactionRange stretch, GroupCalls.Applied applied)
       throws RejectedException {
     Extent first = stretch.extents().get(0);
     Caller caller = order.caller();
@@ -204,18 +211,18 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
             .addAllGrants(handout.grants())
             .addAllNodes(handout.nodes())
             .addAllKeys(replies.keys(view, namespace, List.of(content.inode().fileKey())))
-            .setMinCopies(namespace.policy().minCopies())
+            .setMinCopies(namespace.policy().minReplicas())
             .setBlockBytes(namespace.policy().blockBytes())
-            .setChunkBytes(Stretch.BYTES_MAX)
+            .setChunkBytes(CompactionRange.MAX_BYTES)
             .setCompression(namespace.policy().compression().number())
             .setInlineBytes(
-                new Access.Place(namespace, order.replica())
+                new RequestResolver.Place(namespace, order.replica())
                     .inlineRoom()
-                    .fileBytesMax(view, namespace.policy()))
+                    .maxFileBytes(view, namespace.policy()))
             .build();
     return TakeTaskReply.newBuilder()
         .setWaiting(true)
-        .setLeaseMillis((int) CompactionDesk.LEASE.toMillis())
+        .setLeaseMillis((int) CompactionScheduler.LEASE.toMillis())
         .setCompact(
             CompactTask.newBuilder()
                 .setNamespace(namespace.name())
@@ -226,11 +233,11 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
 
   @Override
   public void codeChunk(CodeChunkRequest request, StreamObserver<MutationReply> observer) {
-    Answers.send(
+    Responses.send(
         observer,
         "CodeChunk",
         () -> {
-          MayWait.here();
+          BlockingPolicy.here();
           return coding.code(request);
         });
   }
@@ -238,16 +245,17 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   @Override
   public void replaceExtents(
       ReplaceExtentsRequest request, StreamObserver<MutationReply> observer) {
-    Answers.send(observer, "ReplaceExtents", () -> replace(request));
+    Responses.send(observer, "ReplaceExtents", () -> replace(request));
   }
 
   private MutationReply replace(ReplaceExtentsRequest request) {
-    MayWait.here();
-    Access.Place place = access.place(request.getNamespace());
-    if (request.getExtentsCount() == 0 || request.getExtentsCount() > Stretch.EXTENTS_MAX) {
-      throw Translation.invalid("1 to " + Stretch.EXTENTS_MAX + " extents are replaced at once");
+    BlockingPolicy.here();
+    RequestResolver.Place place = access.place(request.getNamespace());
+    if (request.getExtentsCount() == 0 || request.getExtentsCount() > CompactionRange.MAX_EXTENTS) {
+      throw RequestMapper.invalid(
+          "1 to " + CompactionRange.MAX_EXTENTS + " extents are replaced at once");
     }
-    InodeId inode = Translation.inode(request.getInode());
+    InodeId inode = RequestMapper.inode(request.getInode());
     List<Extent> extents =
         request.getExtentsList().stream()
             .map(
@@ -255,8 +263,8 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
                     new Extent(
                         place.namespace().id(),
                         inode,
-                        Translation.size(extent.getOffset()),
-                        Translation.chunk(extent.getChunk()),
+                        RequestMapper.size(extent.getOffset()),
+                        RequestMapper.chunk(extent.getChunk()),
                         extent.getChunkOffset(),
                         extent.getLength()))
             .toList();
@@ -272,17 +280,18 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
             extents,
             request.getKey(),
             contents.newChunks(List.of(request.getChunk()), place).get(0));
-    RowKey<Fragmented> area =
-        Fragmented.key(place.namespace().id(), inode, Fragmented.areaOf(extents.get(0).offset()));
-    CompactionDesk desk = desk(place.replica());
+    RowKey<CompactionCandidate> area =
+        CompactionCandidate.key(
+            place.namespace().id(), inode, CompactionCandidate.areaOf(extents.get(0).offset()));
+    CompactionScheduler scheduler = desk(place.replica());
     try {
       GroupCalls.Applied applied =
           mutations.submit(place.replica(), caller, request.getId(), command);
-      desk.finished(area, /* changed= */ false, mutations.nowMillis());
+      scheduler.finished(area, /* changed= */ false, mutations.nowMillis());
       return MutationReply.newBuilder().setIndex(applied.index()).build();
-    } catch (Failure e) {
+    } catch (RpcException e) {
       if (e.code() == ErrorCode.VERSION_CONFLICT) {
-        desk.finished(area, /* changed= */ true, mutations.nowMillis());
+        scheduler.finished(area, /* changed= */ true, mutations.nowMillis());
       }
       throw e; // whatever else went wrong, nobody tries again before the lease has ended
     }

@@ -17,7 +17,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.Optional;
 /// Gives chunk ids and write holds to sessions.
 public final class ChunkAllocation {
   /// Chunks that one command gives out.
-  static final int COUNT_MAX = 1_024;
+  static final int MAX_COUNT = 1_024;
 
   private final Overlay state;
   private final Caller caller;
@@ -38,10 +38,10 @@ public final class ChunkAllocation {
 
   /// New chunks of the namespace, each in a placement group that can take it now. If there is none,
   /// the chunks for what may be small have no place: the metadata group can keep their bytes.
-  public List<ChunkId> allocate(int namespace, ChunkDemand demand) throws RejectedException {
-    if (demand.count() < 0 || demand.count() > COUNT_MAX) {
+  public List<ChunkId> allocate(int namespace, AllocationRequest demand) throws RejectedException {
+    if (demand.count() < 0 || demand.count() > MAX_COUNT) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, demand.count() + " chunks are not 0 to " + COUNT_MAX);
+          ErrorCode.INVALID_ARGUMENT, demand.count() + " chunks are not 0 to " + MAX_COUNT);
     }
     if (demand.count() == 0) {
       return List.of();
@@ -66,14 +66,14 @@ public final class ChunkAllocation {
       int epoch = group.map(PlacementGroup::epoch).orElse(0);
       state.put(
           new Allocation(
-              demand.session(), chunk, namespace, pg, epoch, space.policy().minCopies()));
+              demand.session(), chunk, namespace, pg, epoch, space.policy().minReplicas()));
       chunks.add(chunk);
     }
     return chunks;
   }
 
   /// Ids for the fragments of a chunk, one of them in each placement group of a stripe.
-  public List<ChunkId> allocateStripe(int namespace, Coding coding, ChunkDemand demand)
+  public List<ChunkId> allocateStripe(int namespace, ErasureScheme coding, AllocationRequest demand)
       throws RejectedException {
     requireSession(state, caller, demand.session());
     Namespace space =
@@ -90,7 +90,7 @@ public final class ChunkAllocation {
     if (stripe.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
-          coding + " takes " + coding.fragments() + " storage nodes that are up and have space");
+          coding + " takes " + coding.shards() + " storage nodes that are up and have space");
     }
     List<ChunkId> chunks = new ArrayList<>(stripe.size());
     for (PlacementGroup group : stripe) {
@@ -125,7 +125,7 @@ public final class ChunkAllocation {
   }
 
   /// Nodes that have just come may not be in this group's map yet.
-  private RejectedException noneFor(Namespace.Policy policy, ChunkDemand demand) {
+  private RejectedException noneFor(Namespace.Policy policy, AllocationRequest demand) {
     long known = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
     if (known < demand.mapVersion()) {
       return new RejectedException(
@@ -145,7 +145,7 @@ public final class ChunkAllocation {
             ? ErrorCode.NOT_ENOUGH_COPIES
             : ErrorCode.NO_SPACE,
         "No placement group has "
-            + policy.minCopies()
+            + policy.minReplicas()
             + " storage nodes that are up and have space; skerry health says which are full or"
             + " down");
   }
@@ -154,11 +154,11 @@ public final class ChunkAllocation {
   private boolean awaitsNewMembers(Namespace.Policy policy) {
     List<PlacementGroup> groups =
         state.clusterMap().groups().stream()
-            .filter(group -> group.keeps(policy.copies(), policy.sites()))
+            .filter(group -> group.keeps(policy.replicas(), policy.sites()))
             .toList();
     long up = state.clusterMap().nodes().stream().filter(it -> it.takesData() && it.up()).count();
-    return up >= policy.copies()
+    return up >= policy.replicas()
         && !groups.isEmpty()
-        && groups.stream().allMatch(group -> group.members().size() < policy.minCopies());
+        && groups.stream().allMatch(group -> group.members().size() < policy.minReplicas());
   }
 }

@@ -2,8 +2,8 @@ package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -23,8 +23,8 @@ public final class GarbageRows {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
     note(state, chunk.id(), group, notBeforeMillis, member -> emptied(state, chunk, member));
     for (int node : group.nodes()) {
-      if (state.get(Debt.key(node, chunk.pg(), chunk.id())).isPresent()) {
-        state.delete(Debt.key(node, chunk.pg(), chunk.id()));
+      if (state.get(MissingReplica.key(node, chunk.pg(), chunk.id())).isPresent()) {
+        state.delete(MissingReplica.key(node, chunk.pg(), chunk.id()));
       }
     }
   }

@@ -39,14 +39,14 @@ public record NewChunk(
 
   /// The bytes of a chunk as they come with a commit.
   ///
-  /// @param sealed all blocks, one behind the other
+  /// @param encrypted all blocks, one behind the other
   /// @param checksum CRC-32C of them as the writer has it
   /// @param room what the group can take now
   @SuppressWarnings("ArrayRecordComponent") // passed through; never compared
-  public record Inline(byte[] sealed, int checksum, InlineRoom room) {
+  public record Inline(byte[] encrypted, int checksum, InlineCapacity room) {
     @Override
     public String toString() {
-      return "Inline[bytes " + sealed.length + ", " + room + "]";
+      return "Inline[bytes " + encrypted.length + ", " + room + "]";
     }
   }
 

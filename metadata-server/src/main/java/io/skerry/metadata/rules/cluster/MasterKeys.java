@@ -1,6 +1,6 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.MasterKeyUse;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -11,7 +11,10 @@ public final class MasterKeys {
   private MasterKeys() {}
 
   public static int version(StateReader state) {
-    return state.get(MasterKeyUse.only()).map(MasterKeyUse::version).orElse(MasterKeyUse.FIRST);
+    return state
+        .get(ActiveMasterKey.only())
+        .map(ActiveMasterKey::version)
+        .orElse(ActiveMasterKey.FIRST);
   }
 
   /// Refuses what was wrapped before a rotation, which has not seen it.

@@ -12,7 +12,7 @@ import java.util.List;
 /// Data groups beside those that the cluster began with, and who votes in them (ADR 0074).
 public final class MetadataGroups {
   /// Each takes threads and memory on every metadata server, which cannot do without any of them.
-  static final int OWN_MAX = 32;
+  static final int MAX_OWN = 32;
 
   private MetadataGroups() {}
 
@@ -23,11 +23,11 @@ public final class MetadataGroups {
   }
 
   /// Makes a group of the cluster's voters; answers its number.
-  public static int found(Overlay state, Electorate seen) throws RejectedException {
+  public static int found(Overlay state, VoterLiveness seen) throws RejectedException {
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
     int number =
         1 + MetadataGroup.last(cluster, state.scan(MetadataGroup.all(), Integer.MAX_VALUE));
-    if (number > Math.min(cluster.dataGroups() + OWN_MAX, MetadataGroup.NUMBER_MAX)) {
+    if (number > Math.min(cluster.dataGroups() + MAX_OWN, MetadataGroup.MAX_NUMBER)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           "There are " + (number - 1) + " data groups already; let the namespace share one");

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +17,7 @@ public final class SiteRules {
   /// Refuses sites that cannot take their share: most are misspelt.
   ///
   /// @param each "copy" or "fragment"
-  public static void requireNodes(Overlay state, SiteCopies sites, String each)
+  public static void requireNodes(Overlay state, SiteReplicas sites, String each)
       throws RejectedException {
     for (String site : sites.names()) {
       long there = nodesAt(state, site);
@@ -32,14 +32,14 @@ public final class SiteRules {
   }
 
   /// The namespaces that have these sites, and so share placement groups.
-  public static List<Namespace> boundTo(Overlay state, SiteCopies sites) {
+  public static List<Namespace> boundTo(Overlay state, SiteReplicas sites) {
     return state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
         .filter(namespace -> namespace.policy().sites().equals(sites))
         .toList();
   }
 
   /// Whether groups for these sites were planned before their namespaces got others.
-  public static boolean givenUp(Overlay state, SiteCopies sites) {
+  public static boolean givenUp(Overlay state, SiteReplicas sites) {
     return !sites.anywhere() && boundTo(state, sites).isEmpty();
   }
 
@@ -48,7 +48,7 @@ public final class SiteRules {
   }
 
   /// Refuses sites whose placement groups still write to their former ones.
-  public static void requireArrived(Overlay state, SiteCopies sites) throws RejectedException {
+  public static void requireArrived(Overlay state, SiteReplicas sites) throws RejectedException {
     boolean arrived =
         state.clusterMap().groups().stream()
             .filter(group -> group.sitesOfContents().equals(sites))
@@ -78,15 +78,15 @@ public final class SiteRules {
                   + " at any site")
               .formatted(policy.sites()));
     }
-    Optional<BoundCoding> bound =
-        policy.coding().flatMap(rule -> BoundCoding.of(rule.coding(), policy.sites()));
+    Optional<SiteErasureCoding> bound =
+        policy.coding().flatMap(rule -> SiteErasureCoding.of(rule.coding(), policy.sites()));
     if (bound.isPresent()) {
       requireAsSafe(bound.get());
     }
   }
 
-  private static void requireAsSafe(BoundCoding bound) throws RejectedException {
-    if (bound.weakerThanCopies()) {
+  private static void requireAsSafe(SiteErasureCoding bound) throws RejectedException {
+    if (bound.weakerThanReplicas()) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           ("Fragments of %s would lie at %s and be lost with one site, unlike copies; give the"
@@ -100,6 +100,6 @@ public final class SiteRules {
   public static boolean awaitsGroups(Overlay state, Namespace.Policy policy) {
     return !policy.sites().anywhere()
         && state.clusterMap().groups().stream()
-            .noneMatch(group -> group.keeps(policy.copies(), policy.sites()));
+            .noneMatch(group -> group.keeps(policy.replicas(), policy.sites()));
   }
 }

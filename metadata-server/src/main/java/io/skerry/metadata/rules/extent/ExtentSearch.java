@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.SealedLayout;
+import io.skerry.proto.types.BlockLayout;
 import java.util.List;
 
 /// The extents of a file from a place on, page by page. Rows can only be read forwards, and the one
@@ -26,7 +26,7 @@ public final class ExtentSearch {
     this.state = state;
     this.file = file;
     this.start = start;
-    this.rest = from(Math.max(seam <= start ? seam : 0, start - SealedLayout.CHUNK_BYTES_MAX));
+    this.rest = from(Math.max(seam <= start ? seam : 0, start - BlockLayout.MAX_CHUNK_BYTES));
   }
 
   /// The next extents that end behind the place, in order, at most so many; none after the last.

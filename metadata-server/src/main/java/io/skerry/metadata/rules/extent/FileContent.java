@@ -1,14 +1,14 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.BackupHolds;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
@@ -21,19 +21,19 @@ import java.util.concurrent.TimeUnit;
 /// keys. The one place that removes extents.
 public final class FileContent {
   /// Extents that one command may take away; a file with more is truncated or replaced in parts.
-  static final int EXTENTS_MAX = 10_000;
+  static final int MAX_EXTENTS = 10_000;
 
   /// Extents that the chunks of one commit may cover together, which makes an entry of some
   /// megabytes. More than above: a writer can commit fewer chunks, but not a part of one.
-  public static final int COVERED_MAX = 100_000;
+  public static final int MAX_COVERED = 100_000;
 
   /// Extents that one command may copy or move, each costing two rows.
-  static final int COPIED_MAX = 4_000;
+  static final int MAX_COPIED = 4_000;
 
   /// Most ranges meet few extents; pages double up to the largest.
-  private static final int PAGE_MIN = 16;
+  private static final int MIN_PAGE = 16;
 
-  private static final int PAGE_MAX = 1_024;
+  private static final int MAX_PAGE = 1_024;
 
   private final Overlay state;
   private final Inode file;
@@ -53,15 +53,15 @@ public final class FileContent {
   /// Takes the bytes from `start` to before `end` out of the file; what reaches beyond is cut or
   /// split. Cuts from front to back look at each extent about once.
   public void cut(long start, long end) throws RejectedException {
-    each(start, end, EXTENTS_MAX, extent -> cut(extent, start, end));
+    each(start, end, MAX_EXTENTS, extent -> cut(extent, start, end));
     seam = end;
   }
 
   /// The same for one of the chunks of a commit.
   public void cover(long start, long end) throws RejectedException {
-    covered += each(start, end, COVERED_MAX - covered, extent -> cut(extent, start, end));
+    covered += each(start, end, MAX_COVERED - covered, extent -> cut(extent, start, end));
     seam = end;
-    if (covered > COVERED_MAX) {
+    if (covered > MAX_COVERED) {
       throw tooMany();
     }
   }
@@ -78,15 +78,15 @@ public final class FileContent {
 
   /// Every extent that lies in a range or reaches into it.
   ///
-  /// @param extentsMax with more it is refused
+  /// @param maxExtents with more it is refused
   /// @return how many they were
-  private int each(long start, long end, int extentsMax, Step step) throws RejectedException {
+  private int each(long start, long end, int maxExtents, Step step) throws RejectedException {
     if (start >= file.size()) {
       return 0; // nothing lies beyond the end, and most writes begin there
     }
     ExtentSearch search = new ExtentSearch(state, file, start, seam);
     int taken = 0;
-    for (int size = PAGE_MIN; ; size = Math.min(2 * size, PAGE_MAX)) {
+    for (int size = MIN_PAGE; ; size = Math.min(2 * size, MAX_PAGE)) {
       for (Extent extent : search.next(size)) {
         if (extent.offset() >= end) {
           return taken;
@@ -97,7 +97,7 @@ public final class FileContent {
       if (search.ended()) {
         return taken;
       }
-      if (taken > extentsMax) {
+      if (taken > maxExtents) {
         throw tooMany();
       }
     }
@@ -106,16 +106,16 @@ public final class FileContent {
   /// Removes up to so many extents from the beginning.
   ///
   /// @return whether none is left
-  public boolean purge(int extentsMax) {
+  public boolean purge(int maxExtents) {
     if (file.size() == 0) {
       return true; // nothing lies beyond the end
     }
-    List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), extentsMax + 1);
-    for (Extent extent : extents.subList(0, Math.min(extentsMax, extents.size()))) {
+    List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
+    for (Extent extent : extents.subList(0, Math.min(maxExtents, extents.size()))) {
       state.delete(extent.key());
       release(extent.chunk(), extent.length());
     }
-    return extents.size() <= extentsMax;
+    return extents.size() <= maxExtents;
   }
 
   /// Gives another file, which is empty, the same content: its extents lie in the same chunks. A
@@ -138,7 +138,7 @@ public final class FileContent {
     each(
         start,
         end,
-        COPIED_MAX,
+        MAX_COPIED,
         extent -> {
           long from = Math.max(start, extent.offset());
           int skipped = (int) (from - extent.offset());
@@ -176,12 +176,12 @@ public final class FileContent {
 
   /// All extents, if one command may copy or move them.
   private List<Extent> few(int already) throws RejectedException {
-    int max = COPIED_MAX - already;
+    int max = MAX_COPIED - already;
     List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), max + 1);
     if (extents.size() > max) {
       throw new RejectedException(
           ErrorCode.FILE_TOO_LARGE,
-          "More than " + COPIED_MAX + " extents would be copied at once; copy the bytes instead");
+          "More than " + MAX_COPIED + " extents would be copied at once; copy the bytes instead");
     }
     return extents;
   }
@@ -193,9 +193,9 @@ public final class FileContent {
   }
 
   /// Whether the file has at most so many extents.
-  public boolean small(int extentsMax) {
+  public boolean small(int maxExtents) {
     return file.size() == 0
-        || state.scan(Extent.of(file.namespace(), file.id()), extentsMax + 1).size() <= extentsMax;
+        || state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
   }
 
   private void cut(Extent extent, long start, long end) {
@@ -249,7 +249,7 @@ public final class FileContent {
       state.add(Counter.Kind.INLINE_BYTES, 0, -chunk.length());
     } else if (!retainForBackup(state, chunk)) {
       state.delete(chunk.key());
-      CodedChunks.discard(state, chunk, notBeforeMillis);
+      ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
     }
     useKey(state, chunk.namespace(), chunk.fileKey(), -1);
   }
@@ -283,13 +283,13 @@ public final class FileContent {
   ///
   /// @return whether it stays
   static boolean retainForBackup(Overlay state, Chunk dead) {
-    Optional<BackupHolds> holds = state.get(BackupHolds.only());
+    Optional<BackupPins> holds = state.get(BackupPins.only());
     if (holds.filter(row -> row.covers(dead.id())).isEmpty()) {
       return false;
     }
     state.put(dead.withLiveBytes(0));
-    CodedChunks.fragments(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
-    state.put(new HeldChunk(holds.get().newest(), dead.id()));
+    ErasureCodedChunks.shards(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
+    state.put(new RetainedChunk(holds.get().newest(), dead.id()));
     state.add(Counter.Kind.HELD_BYTES, 0, dead.length());
     return true;
   }

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.extent;
 
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -37,7 +37,7 @@ public final class Fragmentation {
 
   private static final int PAUSE_MILLIS = 50;
 
-  private final Map<RowKey<Fragmented>, Growth> areas = new TreeMap<>();
+  private final Map<RowKey<CompactionCandidate>, Growth> areas = new TreeMap<>();
 
   /// An extent that each chunk had before.
   private final Map<ChunkId, Extent> before = new TreeMap<>();
@@ -45,14 +45,18 @@ public final class Fragmentation {
   /// What a command does to an area: how many more extents it has, and the first small one that
   /// came.
   private static final class Growth {
-    final Fragmented area;
+    final CompactionCandidate area;
     int more;
     Optional<Extent> small = Optional.empty();
 
     Growth(Extent extent) {
       area =
-          new Fragmented(
-              extent.namespace(), extent.inode(), Fragmented.areaOf(extent.offset()), 0, 0);
+          new CompactionCandidate(
+              extent.namespace(),
+              extent.inode(),
+              CompactionCandidate.areaOf(extent.offset()),
+              0,
+              0);
     }
   }
 
@@ -65,13 +69,14 @@ public final class Fragmentation {
     Growth growth = growth(now.or(() -> was).orElseThrow());
     growth.more += (now.isPresent() ? 1 : 0) - (was.isPresent() ? 1 : 0);
     if (growth.small.isEmpty()) {
-      growth.small = now.filter(extent -> extent.length() < Stretch.PIECE_BYTES);
+      growth.small = now.filter(extent -> extent.length() < CompactionRange.PIECE_BYTES);
     }
   }
 
   private Growth growth(Extent extent) {
-    RowKey<Fragmented> key =
-        Fragmented.key(extent.namespace(), extent.inode(), Fragmented.areaOf(extent.offset()));
+    RowKey<CompactionCandidate> key =
+        CompactionCandidate.key(
+            extent.namespace(), extent.inode(), CompactionCandidate.areaOf(extent.offset()));
     return areas.computeIfAbsent(key, any -> new Growth(extent));
   }
 
@@ -107,7 +112,7 @@ public final class Fragmentation {
   /// @return whether the area must not grow now
   private static boolean mark(Overlay own, Inode file, Growth growth) {
     long now = TimeUnit.NANOSECONDS.toMillis(file.times().ctimeNanos());
-    Optional<Fragmented> known = own.get(growth.area.key());
+    Optional<CompactionCandidate> known = own.get(growth.area.key());
     if (known.isPresent()) {
       return growth.more != 0 && grown(own, known.get(), growth.more, now);
     }
@@ -118,7 +123,7 @@ public final class Fragmentation {
     return false;
   }
 
-  private static boolean grown(Overlay own, Fragmented area, int more, long now) {
+  private static boolean grown(Overlay own, CompactionCandidate area, int more, long now) {
     boolean justNow = Math.abs(now - area.grownMillis()) < PAUSE_MILLIS; // clocks may go back
     if (more > 0 && area.pieces() > PIECES_MANY && justNow) {
       return true;
@@ -131,9 +136,9 @@ public final class Fragmentation {
   /// Looks at the neighbours of an extent, those before it as far as they are like it.
   private static boolean crowded(StateReader state, Extent small) {
     long back = small.offset() - 2L * PIECES * small.length();
-    long from = Math.max(Fragmented.areaOf(small.offset()), back);
+    long from = Math.max(CompactionCandidate.areaOf(small.offset()), back);
     List<Extent> near = state.scan(Extent.from(small.namespace(), small.inode(), from), 3 * PIECES);
-    return Stretch.crowded(near, PIECES);
+    return CompactionRange.crowded(near, PIECES);
   }
 
   /// Marks where a chunk has lost so much that its live bytes are better written again.
@@ -155,7 +160,7 @@ public final class Fragmentation {
   }
 
   private static void markDead(Overlay own, Extent lost) {
-    Fragmented area = new Growth(lost).area;
+    CompactionCandidate area = new Growth(lost).area;
     Optional<Inode> file = own.get(Inode.key(area.namespace(), area.inode())).filter(Inode::usable);
     if (file.isPresent() && own.get(area.key()).isEmpty()) {
       own.put(area.withPieces(1, TimeUnit.NANOSECONDS.toMillis(file.get().times().ctimeNanos())));

@@ -15,10 +15,10 @@ import java.nio.charset.StandardCharsets;
 public final class ExtendedAttributes {
   public static final String PREFIX = "user.";
   public static final int NAME_BYTES_MAX = 255;
-  public static final int VALUE_BYTES_MAX = 64 << 10;
+  public static final int MAX_VALUE_BYTES = 64 << 10;
 
   /// Of all attributes of an inode, so that they go with it in one command.
-  public static final int TOTAL_BYTES_MAX = 128 << 10;
+  public static final int MAX_TOTAL_BYTES = 128 << 10;
 
   /// Each counts this much more than its name and value, which bounds their number.
   static final int OVERHEAD_BYTES = 64;
@@ -69,7 +69,7 @@ public final class ExtendedAttributes {
   /// The inode goes, and all its attributes with it.
   static void drop(Overlay state, Inode inode) {
     if (inode.extras().attributeBytes() > 0) {
-      int all = TOTAL_BYTES_MAX / OVERHEAD_BYTES;
+      int all = MAX_TOTAL_BYTES / OVERHEAD_BYTES;
       for (ExtendedAttribute row :
           state.scan(ExtendedAttribute.of(inode.namespace(), inode.id()), all)) {
         state.delete(row.key());

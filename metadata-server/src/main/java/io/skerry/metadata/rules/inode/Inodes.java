@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.inode;
 
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.rules.extent.FileContent;
@@ -83,7 +83,7 @@ public final class Inodes {
             extras(directory, birth, rights.entries()));
     state.put(inode);
     state.add(Counter.Kind.INODES_LIVE, namespace, 1);
-    new Entries(state, nowNanos).add(directory, place.name(), inode);
+    new Dentries(state, nowNanos).add(directory, place.name(), inode);
     return inode;
   }
 
@@ -141,7 +141,7 @@ public final class Inodes {
     Inode nameless = inode.withLinks(0);
     state.put(inode.directory() ? nameless.withName(0, "") : nameless);
     long sequence = state.next(Counter.Kind.DETACHED, 0);
-    state.put(new Detached(sequence, inode.namespace(), inode.id()));
+    state.put(new DetachedInode(sequence, inode.namespace(), inode.id()));
   }
 
   /// The bits that the caller asks for: with a default ACL in the directory no more than that

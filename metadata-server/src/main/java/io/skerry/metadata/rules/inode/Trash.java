@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Trashed;
+import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 
@@ -30,11 +30,11 @@ public final class Trash {
       removeForGood(entry, child);
       return 0;
     }
-    new Entries(state, nowNanos).remove(entry, child);
+    new Dentries(state, nowNanos).remove(entry, child);
     state.put(child.withLinks(0).touched(nowNanos));
     long number = state.next(Counter.Kind.TRASH, child.namespace());
     state.put(
-        new Trashed(
+        new TrashedInode(
             child.namespace(),
             number,
             child.id(),
@@ -47,7 +47,7 @@ public final class Trash {
   }
 
   public void removeForGood(Dentry entry, Inode child) {
-    new Entries(state, nowNanos).remove(entry, child);
+    new Dentries(state, nowNanos).remove(entry, child);
     new Inodes(state, nowNanos).unlink(child);
   }
 
@@ -56,7 +56,7 @@ public final class Trash {
   }
 
   /// Leaves to the purge what has been in the trash for long enough.
-  public void discard(Trashed row) {
+  public void discard(TrashedInode row) {
     state.delete(row.key());
     Inode inode = state.get(Inode.key(row.namespace(), row.inode())).orElseThrow();
     new Inodes(state, nowNanos).detach(inode);

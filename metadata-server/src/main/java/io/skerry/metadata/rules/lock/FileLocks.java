@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.lock;
 
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockHolding;
+import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
@@ -19,10 +19,10 @@ import java.util.Optional;
 /// The locks on one file.
 public final class FileLocks {
   /// Rows that all owners have together on a file: every lock looks at all of them.
-  public static final int FILE_MAX = 1_024;
+  public static final int MAX_FILE = 1_024;
 
   /// Rows that a session has together.
-  public static final int SESSION_MAX = 10_000;
+  public static final int MAX_SESSION = 10_000;
 
   private final int namespace;
   private final InodeId inode;
@@ -36,7 +36,7 @@ public final class FileLocks {
   }
 
   /// The locks of others that the wish has to wait for.
-  public List<Lock> against(LockWish wish) {
+  public List<Lock> against(LockRequest wish) {
     return all.stream()
         .filter(lock -> lock.standsAgainst(wish.owner(), wish.range(), wish.exclusive()))
         .toList();
@@ -45,7 +45,7 @@ public final class FileLocks {
   /// Refuses unless the caller may lock the file: an exclusive lock on bytes is for who writes,
   /// anything else for who has it open.
   public static void requireRight(
-      StateReader state, Caller caller, FileTarget target, Inode file, LockWish wish)
+      StateReader state, Caller caller, FileTarget target, Inode file, LockRequest wish)
       throws RejectedException {
     boolean writes = wish.exclusive() && wish.owner().kind() == Lock.Kind.RANGE;
     boolean open = writes ? target.opened().toWrite() : target.opened() != FileTarget.Opened.NO;
@@ -62,7 +62,7 @@ public final class FileLocks {
   /// touches it and is of the same sort becomes one with it.
   ///
   /// @return number of the session's holding on the file
-  public long grant(Overlay state, LockWish wish, long fence) throws RejectedException {
+  public long grant(Overlay state, LockRequest wish, long fence) throws RejectedException {
     List<Lock> own = own(wish.owner());
     List<Lock> after = new ArrayList<>();
     Lock.Range grown = wish.range();
@@ -155,9 +155,9 @@ public final class FileLocks {
     }
     int left = ofSession(swap.session) + swap.more();
     if (left == 0) {
-      state.delete(LockHolding.key(swap.session, holding));
+      state.delete(LockFence.key(swap.session, holding));
     } else {
-      state.put(new LockHolding(swap.session, holding, namespace, inode, left));
+      state.put(new LockFence(swap.session, holding, namespace, inode, left));
     }
     state.put(session.withLocks(session.locks() + swap.more()));
     return left;
@@ -168,15 +168,15 @@ public final class FileLocks {
   }
 
   private void requireRoom(Session session, int more) throws RejectedException {
-    if (more > 0 && all.size() + more > FILE_MAX) {
+    if (more > 0 && all.size() + more > MAX_FILE) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The file has " + all.size() + " locks, and at most " + FILE_MAX + " are kept of one");
+          "The file has " + all.size() + " locks, and at most " + MAX_FILE + " are kept of one");
     }
-    if (more > 0 && session.locks() + more > SESSION_MAX) {
+    if (more > 0 && session.locks() + more > MAX_SESSION) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The client has " + session.locks() + " locks, and may have at most " + SESSION_MAX);
+          "The client has " + session.locks() + " locks, and may have at most " + MAX_SESSION);
     }
   }
 }

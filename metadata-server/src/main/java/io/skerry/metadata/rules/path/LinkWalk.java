@@ -18,10 +18,10 @@ import java.util.Optional;
 /// directory, or, with a slash in front, a path of the cluster that must stay in the namespace.
 final class LinkWalk {
   /// Links followed on one path, as in Linux.
-  static final int LINKS_MAX = 40;
+  static final int MAX_LINKS = 40;
 
   /// Names walked on one path, so that links into links cost no more than the longest plain path.
-  static final int STEPS_MAX = 4_096;
+  static final int MAX_STEPS = 4_096;
 
   private final StateReader state;
   private final PathWalk walk;
@@ -42,7 +42,7 @@ final class LinkWalk {
   PathWalk.Landing go(Inode directory, Dentry link, boolean followLast) throws RejectedException {
     Inode current = expand(directory, link);
     while (!rest.isEmpty()) {
-      if (++steps > STEPS_MAX) {
+      if (++steps > MAX_STEPS) {
         throw loop();
       }
       String step = rest.removeFirst();
@@ -67,7 +67,7 @@ final class LinkWalk {
 
   /// Puts the names of the link's target before the rest and answers where they start.
   private Inode expand(Inode directory, Dentry link) throws RejectedException {
-    if (++links > LINKS_MAX) {
+    if (++links > MAX_LINKS) {
       throw loop();
     }
     String target = walk.inode(link).linkTarget();

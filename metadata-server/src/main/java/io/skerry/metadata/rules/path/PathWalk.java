@@ -19,10 +19,10 @@ import java.util.Optional;
 public final class PathWalk {
   /// Directories between an inode and its root. Deeper trees cannot be made by walking, only by
   /// moving one below the other, which refuses to go beyond this.
-  public static final int DEPTH_MAX = 8_192;
+  public static final int MAX_DEPTH = 8_192;
 
   /// Further names of a file that are tried for a way to it.
-  private static final int NAMES_MAX = 64;
+  private static final int MAX_NAMES = 64;
 
   private final StateReader state;
   private final Caller caller;
@@ -83,8 +83,8 @@ public final class PathWalk {
         || !named(file)) {
       return true;
     }
-    return state.scan(LinkName.of(file.namespace(), file.id()), NAMES_MAX).stream()
-        .anyMatch(name -> steps < DEPTH_MAX && passable(file, name.parent().value()));
+    return state.scan(LinkName.of(file.namespace(), file.id()), MAX_NAMES).stream()
+        .anyMatch(name -> steps < MAX_DEPTH && passable(file, name.parent().value()));
   }
 
   /// Whether the caller may search a directory with a name of the file, and all above it.
@@ -149,8 +149,8 @@ public final class PathWalk {
     return landing;
   }
 
-  private static RejectedException stale(String why) {
-    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.text() + ": " + why);
+  private static RejectedException stale(String reason) {
+    return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.text() + ": " + reason);
   }
 
   private Landing land(FileTarget target, boolean followLast) throws RejectedException {
@@ -194,7 +194,7 @@ public final class PathWalk {
   public boolean reachable(Inode inode) {
     Inode current = inode;
     try {
-      for (int depth = 0; depth < DEPTH_MAX && current.links() > 0; depth++) {
+      for (int depth = 0; depth < MAX_DEPTH && current.links() > 0; depth++) {
         if (current.id().equals(InodeId.ROOT)) {
           return true;
         }
@@ -214,7 +214,7 @@ public final class PathWalk {
   /// Whether a directory is the other or lies above it.
   public boolean isSameOrAbove(Inode candidate, Inode other) throws RejectedException {
     Inode current = other;
-    for (int depth = 0; depth < DEPTH_MAX; depth++) {
+    for (int depth = 0; depth < MAX_DEPTH; depth++) {
       if (current.id().equals(candidate.id())) {
         return true;
       }
@@ -261,7 +261,7 @@ public final class PathWalk {
     }
     Inode current = start;
     for (int depth = 0; !current.id().equals(InodeId.ROOT); depth++) {
-      if (depth == DEPTH_MAX) {
+      if (depth == MAX_DEPTH) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT, "Directories are nested too deeply");
       }

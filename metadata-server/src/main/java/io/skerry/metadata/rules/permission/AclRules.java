@@ -15,7 +15,7 @@ import java.util.TreeSet;
 /// What POSIX 1003.1e says of access control lists, as functions on lists of entries.
 public final class AclRules {
   /// Entries of one list.
-  public static final int ENTRIES_MAX = 64;
+  public static final int MAX_ENTRIES = 64;
 
   private static final Comparator<Entry> ORDER =
       Comparator.comparing(Entry::tag).thenComparingInt(Entry::id);
@@ -31,9 +31,9 @@ public final class AclRules {
   /// The entries in order, if they make a list: owner, owning group and others once each, a mask
   /// when anybody is named, nobody twice.
   public static List<Entry> checked(List<Entry> entries) throws RejectedException {
-    if (entries.size() > ENTRIES_MAX) {
+    if (entries.size() > MAX_ENTRIES) {
       throw new RejectedException(
-          ErrorCode.NO_SPACE, entries.size() + " entries are more than " + ENTRIES_MAX);
+          ErrorCode.NO_SPACE, entries.size() + " entries are more than " + MAX_ENTRIES);
     }
     Set<Entry> seen = new TreeSet<>(ORDER);
     boolean named = false;
@@ -130,7 +130,7 @@ public final class AclRules {
     return list.stream().filter(entry -> entry.tag() == tag).map(Entry::rights).findFirst();
   }
 
-  private static RejectedException invalid(String why) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "That is no ACL: " + why);
+  private static RejectedException invalid(String reason) {
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "That is no ACL: " + reason);
   }
 }

@@ -11,11 +11,11 @@ public record Mode(int bits, int umask) {
 
   /// All that is asked for, where the mask has no say.
   public int unmasked() {
-    return bits & Permissions.MODE_MAX;
+    return bits & Permissions.MAX_MODE;
   }
 
   /// What is left after the mask.
   public int effective() {
-    return bits & Permissions.MODE_MAX & ~(umask & 0777);
+    return bits & Permissions.MAX_MODE & ~(umask & 0777);
   }
 }

@@ -21,7 +21,7 @@ public final class Permissions {
   public static final int SETUID = 04000;
   public static final int SETGID = 02000;
   public static final int STICKY = 01000;
-  public static final int MODE_MAX = 07777;
+  public static final int MAX_MODE = 07777;
 
   private static final int GROUP_EXECUTE = 010;
   private static final int ANY_EXECUTE = 0111;
@@ -141,7 +141,7 @@ public final class Permissions {
   /// The mode that a caller who wants this one gets: set-group-id only for a group the caller is
   /// in.
   public static int granted(Caller caller, int mode, int gid) {
-    int bits = mode & MODE_MAX;
+    int bits = mode & MAX_MODE;
     return caller.superuser() || caller.in(gid) ? bits : bits & ~SETGID;
   }
 }

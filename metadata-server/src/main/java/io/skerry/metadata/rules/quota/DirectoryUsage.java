@@ -9,7 +9,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.rules.feed.EntryChanges;
+import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -77,7 +77,7 @@ public final class DirectoryUsage {
   /// Whatever has got a name is counted where its directory is.
   private void places() throws RejectedException {
     QuotaTrees trees = new QuotaTrees(own);
-    EntryChanges entries = EntryChanges.of(own.changed(Table.DENTRY), before);
+    DentryChanges entries = DentryChanges.of(own.changed(Table.DENTRY), before);
     for (Dentry entry : entries.come()) {
       long quota = quotaAround(entry);
       Inode child = own.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
@@ -85,7 +85,7 @@ public final class DirectoryUsage {
       boolean stays =
           !child.directory()
               && child.links() > 1
-              && (quota == 0 || quota != RecountWalk.scannedDirectory(own, entry.namespace()))
+              && (quota == 0 || quota != QuotaScanWalk.scannedDirectory(own, entry.namespace()))
               && entries.gone().stream()
                   .anyMatch(old -> old.child().equals(entry.child()) && quotaAround(old) == quota);
       if (stays || child.extras().quota() == quota) {

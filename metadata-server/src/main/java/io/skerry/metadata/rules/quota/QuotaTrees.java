@@ -17,7 +17,7 @@ import java.util.List;
 /// quota of its own takes what it has along, however much that is.
 public final class QuotaTrees {
   /// Files and directories, and extents of files, that one command may count anew.
-  public static final int COUNTED_MAX = 4_000;
+  public static final int MAX_COUNTED = 4_000;
 
   private final Overlay state;
   private int counted;
@@ -59,10 +59,10 @@ public final class QuotaTrees {
   ///
   /// @return whether it is
   boolean countLater(Inode top, long quota) throws RejectedException {
-    long counting = RecountWalk.scannedDirectory(state, top.namespace());
+    long counting = QuotaScanWalk.scannedDirectory(state, top.namespace());
     boolean later = counting != 0 && overBorder(top, quota, counting);
     if (later) {
-      new RecountWalk(state, counting, /* rowsMax= */ 0).count(top, quota);
+      new QuotaScanWalk(state, counting, /* rowsMax= */ 0).count(top, quota);
     }
     return later;
   }
@@ -82,11 +82,11 @@ public final class QuotaTrees {
   int extents(Inode inode) {
     return inode.directory() || inode.size() == 0
         ? 0
-        : state.scan(Extent.of(inode.namespace(), inode.id()), COUNTED_MAX).size();
+        : state.scan(Extent.of(inode.namespace(), inode.id()), MAX_COUNTED).size();
   }
 
   private void children(Inode directory, Deque<Inode> rest) throws RejectedException {
-    int left = COUNTED_MAX - counted;
+    int left = MAX_COUNTED - counted;
     List<Dentry> entries =
         state.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
     if (entries.size() > left) {
@@ -99,7 +99,7 @@ public final class QuotaTrees {
 
   private void spend(int rows) throws RejectedException {
     counted += rows;
-    if (counted > COUNTED_MAX) {
+    if (counted > MAX_COUNTED) {
       throw tooMuch();
     }
   }
@@ -108,7 +108,7 @@ public final class QuotaTrees {
     return new RejectedException(
         ErrorCode.CROSS_NAMESPACE,
         "More than "
-            + COUNTED_MAX
+            + MAX_COUNTED
             + " files would have to be counted for another quota at once: move them in parts, or"
             + " copy them");
   }
@@ -118,7 +118,7 @@ public final class QuotaTrees {
     DirectoryQuota row =
         state.get(DirectoryQuota.key(directory.namespace(), directory.id())).orElseThrow();
     if (row.outer() != quota) {
-      if (RecountWalk.scannedDirectory(state, row.namespace()) == directory.id().value()) {
+      if (QuotaScanWalk.scannedDirectory(state, row.namespace()) == directory.id().value()) {
         throw new RejectedException(
             ErrorCode.CROSS_NAMESPACE,
             "A directory cannot come under another quota while its own is being counted");

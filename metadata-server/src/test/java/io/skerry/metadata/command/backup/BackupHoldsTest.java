@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.CommitFile;
-import io.skerry.metadata.command.replication.ReconcileCopies;
+import io.skerry.metadata.command.replication.ReconcileReplicas;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.ClusterIdentity.Older;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HeldChunk;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Test;
 
 /// What a backup knows is not deleted before the backup has ended, and not kept for longer.
 class BackupHoldsTest {
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
   private long version = 1;
 
   private ChunkId write(String path) {
-    Inode file = scene.exists(path) ? scene.stat(path) : scene.file(ALICE, path, 0644);
-    ChunkId chunk = scene.chunks(ALICE, session, 1).getFirst();
+    Inode file = fixture.exists(path) ? fixture.stat(path) : fixture.file(ALICE, path, 0644);
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).getFirst();
     CommitFile commit =
-        scene.commit(ALICE, session, file, scene.written(session, chunk, 0, 100, 2));
-    scene.done(Scene.replacing(commit));
+        fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 100, 2));
+    fixture.done(Scene.replacing(commit));
     return chunk;
   }
 
@@ -43,20 +43,20 @@ class BackupHoldsTest {
 
   private void adopt(Backup... backups) {
     version++;
-    scene.done(new AdoptBackups(1, version, List.of(backups)));
+    fixture.done(new ImportBackups(1, version, List.of(backups)));
   }
 
   private long release() {
-    List<HeldChunk> held = scene.store().all(HeldChunk.class);
-    return scene.done(new ReleaseHeld(scene.nowMillis(), held)).ids().getFirst();
+    List<RetainedChunk> held = fixture.store().all(RetainedChunk.class);
+    return fixture.done(new ReleaseRetainedChunks(fixture.nowMillis(), held)).ids().getFirst();
   }
 
   private boolean lives(ChunkId chunk) {
-    return scene.store().get(Chunk.key(chunk)).isPresent();
+    return fixture.store().get(Chunk.key(chunk)).isPresent();
   }
 
   private boolean garbage(ChunkId chunk) {
-    return scene.store().get(Garbage.key(chunk)).isPresent();
+    return fixture.store().get(Garbage.key(chunk)).isPresent();
   }
 
   @Test
@@ -69,7 +69,7 @@ class BackupHoldsTest {
     adopt();
     assertEquals(1, release());
     assertTrue(!lives(old) && garbage(old));
-    assertEquals(3, scene.store().all(Garbage.class).getFirst().nodes().size());
+    assertEquals(3, fixture.store().all(Garbage.class).getFirst().nodes().size());
   }
 
   @Test
@@ -99,7 +99,7 @@ class BackupHoldsTest {
   void anOldListOfBackupsIsVoid() {
     ChunkId old = write("f");
     adopt(backup(1, true));
-    scene.done(new AdoptBackups(1, 0, List.of()));
+    fixture.done(new ImportBackups(1, 0, List.of()));
     write("f");
     assertTrue(lives(old));
   }
@@ -116,7 +116,7 @@ class BackupHoldsTest {
     root.done(new ReleaseBackup(ADMIN, id));
     root.rejected(ErrorCode.NOT_FOUND, new ReleaseBackup(ADMIN, id));
     root.rejected(ErrorCode.NOT_FOUND, new CompleteBackup(ADMIN, id, 70));
-    for (int i = 0; i < BeginBackup.BACKUPS_MAX; i++) {
+    for (int i = 0; i < BeginBackup.MAX_BACKUPS; i++) {
       long next = root.done(new BeginBackup(1, ADMIN, 5)).ids().getFirst();
       assertEquals(id + 1 + i, next);
     }
@@ -125,25 +125,25 @@ class BackupHoldsTest {
 
   @Test
   void chunksOfAFormerLifeGoOnlyWhenThatIsAccepted() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new AcceptRestored(ADMIN));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new FinalizeRestore(ADMIN));
     ChunkId older = ChunkId.of(Scene.INCARNATION - 1, 1, 5);
-    ReconcileCopies found = new ReconcileCopies(1, 1, 1, List.of(), List.of(older));
-    ClusterIdentity cluster = scene.store().get(ClusterIdentity.only()).orElseThrow();
-    AdoptRoot now = Scene.adoption(3);
-    scene.done(restored(now, cluster.with(Older.KEPT)));
-    scene.done(found);
+    ReconcileReplicas found = new ReconcileReplicas(1, 1, 1, List.of(), List.of(older));
+    ClusterIdentity cluster = fixture.store().get(ClusterIdentity.only()).orElseThrow();
+    ImportClusterMap now = Scene.adoption(3);
+    fixture.done(restored(now, cluster.with(Older.KEPT)));
+    fixture.done(found);
     assertFalse(garbage(older));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new AcceptRestored(ALICE));
-    scene.done(new AcceptRestored(ADMIN));
-    scene.done(found);
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new FinalizeRestore(ALICE));
+    fixture.done(new FinalizeRestore(ADMIN));
+    fixture.done(found);
     assertTrue(garbage(older));
     ChunkId newer = ChunkId.of(Scene.INCARNATION + 1, 1, 5);
-    scene.done(new ReconcileCopies(1, 1, 1, List.of(), List.of(newer)));
+    fixture.done(new ReconcileReplicas(1, 1, 1, List.of(), List.of(newer)));
     assertFalse(garbage(newer));
   }
 
-  private static AdoptRoot restored(AdoptRoot now, ClusterIdentity cluster) {
-    return new AdoptRoot(
+  private static ImportClusterMap restored(ImportClusterMap now, ClusterIdentity cluster) {
+    return new ImportClusterMap(
         now.nowNanos(), 1, cluster, 3, now.nodes(), now.placementGroups(), now.namespaces());
   }
 }

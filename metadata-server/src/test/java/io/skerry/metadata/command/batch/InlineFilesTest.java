@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.Concatenate;
@@ -20,46 +20,46 @@ import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
-import io.skerry.metadata.rules.chunk.InlineRoom;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.InlineCapacity;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Small files whose bytes the metadata group keeps itself.
 class InlineFilesTest {
-  private final Scene scene = new Scene(4_096);
-  private final long session = scene.session(ALICE);
+  private final Scene fixture = new Scene(4_096);
+  private final long session = fixture.session(ALICE);
 
   private NewChunk small(long offset, int length) {
-    return Scene.inline(scene.chunks(ALICE, session, 1).getFirst(), offset, length);
+    return Scene.inline(fixture.chunks(ALICE, session, 1).getFirst(), offset, length);
   }
 
   private Inode file(String path, int length) {
-    Inode file = scene.file(ALICE, path, 0644);
-    scene.done(scene.commit(ALICE, session, file, small(0, length)));
-    return scene.stat(path);
+    Inode file = fixture.file(ALICE, path, 0644);
+    fixture.done(fixture.commit(ALICE, session, file, small(0, length)));
+    return fixture.stat(path);
   }
 
   private OpenForRead.Content open(String path, long from) throws RejectedException {
-    return new OpenForRead(ALICE, at(path), from, 4_096, 0).answer(scene.store());
+    return new OpenForRead(ALICE, at(path), from, 4_096, 0).answer(fixture.store());
   }
 
   private long counted() {
-    return scene
+    return fixture
         .store()
         .get(Counter.key(Counter.Kind.INLINE_BYTES, 0))
         .map(Counter::last)
@@ -68,31 +68,32 @@ class InlineFilesTest {
 
   @Test
   void anOpenAnswersTheBytesThatACommitBrought() throws RejectedException {
-    Inode file = scene.file(ALICE, "f", 0644);
+    Inode file = fixture.file(ALICE, "f", 0644);
     NewChunk chunk = small(0, 4_096);
-    scene.done(scene.commit(ALICE, session, file, chunk));
+    fixture.done(fixture.commit(ALICE, session, file, chunk));
 
     OpenForRead.Content content = open("f", 0);
 
     assertEquals(4_096, content.inode().size());
-    assertArrayEquals(chunk.inline().orElseThrow().sealed(), content.inline().getFirst().sealed());
+    assertArrayEquals(
+        chunk.inline().orElseThrow().encrypted(), content.inline().getFirst().encrypted());
     assertEquals(List.of(), content.placementGroups());
-    assertEquals(List.of(), scene.store().all(Debt.class), "no node owes a copy");
+    assertEquals(List.of(), fixture.store().all(MissingReplica.class), "no node owes a copy");
   }
 
   @Test
   void theBytesGoWithTheLastWhoRefersToThem() {
     file("f", 100);
-    scene.done(new CloneFile(scene.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
+    fixture.done(new CloneFile(fixture.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
     assertEquals(100, counted());
-    scene.done(new Truncate(scene.tick(), ALICE, at("g"), 10));
-    assertEquals(1, scene.store().all(InlineBytes.class).size());
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("g"), 10));
+    assertEquals(1, fixture.store().all(InlineBytes.class).size());
 
-    scene.done(new Unlink(scene.tick(), ALICE, at("g")));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("g")));
 
-    assertEquals(List.of(), scene.store().all(InlineBytes.class));
-    assertEquals(List.of(), scene.store().all(Garbage.class), "no node is told");
+    assertEquals(List.of(), fixture.store().all(InlineBytes.class));
+    assertEquals(List.of(), fixture.store().all(Garbage.class), "no node is told");
     assertEquals(0, counted());
   }
 
@@ -100,36 +101,36 @@ class InlineFilesTest {
   void aFileThatGrowsTooLargeGoesToStorageNodes() {
     Inode file = file("f", 4_000);
 
-    scene.rejected(ErrorCode.NOT_INLINE, scene.commit(ALICE, session, file, small(4_000, 97)));
-    CommitFile appended = scene.commit(ALICE, session, file, small(0, 97));
-    scene.rejected(ErrorCode.NOT_INLINE, Scene.going(appended, CommitFile.Where.APPENDED));
-    ChunkId id = scene.chunks(ALICE, session, 1).getFirst();
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, id, 4_000, 97, 2)));
-    scene.done(Scene.replacing(scene.commit(ALICE, session, file, small(0, 4_096))));
+    fixture.rejected(ErrorCode.NOT_INLINE, fixture.commit(ALICE, session, file, small(4_000, 97)));
+    CommitFile appended = fixture.commit(ALICE, session, file, small(0, 97));
+    fixture.rejected(ErrorCode.NOT_INLINE, Scene.going(appended, CommitFile.Where.APPENDED));
+    ChunkId id = fixture.chunks(ALICE, session, 1).getFirst();
+    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, id, 4_000, 97, 2)));
+    fixture.done(Scene.replacing(fixture.commit(ALICE, session, file, small(0, 4_096))));
   }
 
   @Test
   void aBlockThatWasCompressedIsKeptAsItComes() throws RejectedException {
-    scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
-    Inode file = scene.file(ALICE, "f", 0644);
-    scene.done(scene.commit(ALICE, session, file, compressed(4_096, 300)));
-    assertEquals(300, open("f", 0).inline().getFirst().sealed().length);
+    fixture.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    fixture.done(fixture.commit(ALICE, session, file, compressed(4_096, 300)));
+    assertEquals(300, open("f", 0).inline().getFirst().encrypted().length);
     assertEquals(4_096, counted(), "content counts as people see it");
 
-    Inode other = scene.file(ALICE, "g", 0644);
+    Inode other = fixture.file(ALICE, "g", 0644);
     for (NewChunk wrong : List.of(compressed(4_096, 16), compressed(4_096, 4_113))) {
-      scene.rejected(ErrorCode.INVALID_ARGUMENT, scene.commit(ALICE, session, other, wrong));
+      fixture.rejected(ErrorCode.INVALID_ARGUMENT, fixture.commit(ALICE, session, other, wrong));
     }
   }
 
-  private NewChunk compressed(int length, int sealedBytes) {
-    NewChunk whole = small(0, sealedBytes - SealedLayout.TAG_BYTES);
+  private NewChunk compressed(int length, int encryptedBytes) {
+    NewChunk whole = small(0, encryptedBytes - BlockLayout.TAG_BYTES);
     return new NewChunk(0, whole.chunk(), length, whole.inline().orElseThrow());
   }
 
   @Test
   void bytesThatAreNotWhatTheWriterSaysAreRefused() {
-    Inode file = scene.file(ALICE, "f", 0644);
+    Inode file = fixture.file(ALICE, "f", 0644);
     NewChunk good = small(0, 100);
     NewChunk.Inline inline = good.inline().orElseThrow();
     NewChunk shorter = new NewChunk(0, good.chunk(), 99, inline);
@@ -138,35 +139,39 @@ class InlineFilesTest {
             0,
             good.chunk(),
             100,
-            new NewChunk.Inline(inline.sealed(), inline.checksum() + 1, inline.room()));
+            new NewChunk.Inline(inline.encrypted(), inline.checksum() + 1, inline.room()));
 
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, scene.commit(ALICE, session, file, shorter));
-    scene.rejected(ErrorCode.CHECKSUM_MISMATCH, scene.commit(ALICE, session, file, damaged));
-    scene.done(scene.commit(ALICE, session, file, good));
-    scene.rejected(ErrorCode.NOT_ALLOCATED, scene.commit(ALICE, session, file, good));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, fixture.commit(ALICE, session, file, shorter));
+    fixture.rejected(ErrorCode.CHECKSUM_MISMATCH, fixture.commit(ALICE, session, file, damaged));
+    fixture.done(fixture.commit(ALICE, session, file, good));
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, session, file, good));
   }
 
   @Test
   void p1AGroupWithTooFewServersOrNoRoomKeepsNothing() {
-    Inode file = scene.file(ALICE, "f", 0644);
+    Inode file = fixture.file(ALICE, "f", 0644);
     NewChunk good = small(0, 100);
-    for (InlineRoom room :
-        List.of(new InlineRoom(1, 1L << 40), new InlineRoom(2, 4_095), InlineRoom.NONE)) {
+    for (InlineCapacity room :
+        List.of(
+            new InlineCapacity(1, 1L << 40), new InlineCapacity(2, 4_095), InlineCapacity.NONE)) {
       NewChunk.Inline inline = good.inline().orElseThrow();
       NewChunk there =
           new NewChunk(
-              0, good.chunk(), 100, new NewChunk.Inline(inline.sealed(), inline.checksum(), room));
-      scene.rejected(ErrorCode.NOT_INLINE, scene.commit(ALICE, session, file, there));
+              0,
+              good.chunk(),
+              100,
+              new NewChunk.Inline(inline.encrypted(), inline.checksum(), room));
+      fixture.rejected(ErrorCode.NOT_INLINE, fixture.commit(ALICE, session, file, there));
     }
   }
 
   @Test
   void whatIsThereStaysWhenThePolicyChanges() throws RejectedException {
     Inode file = file("f", 100);
-    scene.keepInline(0);
+    fixture.keepInline(0);
 
     assertEquals(1, open("f", 0).inline().size());
-    scene.rejected(ErrorCode.NOT_INLINE, scene.commit(ALICE, session, file, small(0, 100)));
+    fixture.rejected(ErrorCode.NOT_INLINE, fixture.commit(ALICE, session, file, small(0, 100)));
   }
 
   @Test
@@ -174,7 +179,7 @@ class InlineFilesTest {
     file("all", 4_096);
     for (int i = 1; i <= 300; i++) {
       file("part", 4_096);
-      scene.done(new Concatenate(scene.tick(), ALICE, at("all"), List.of(at("part"))));
+      fixture.done(new Concatenate(fixture.tick(), ALICE, at("all"), List.of(at("part"))));
     }
 
     OpenForRead.Content first = open("all", 0);
@@ -188,9 +193,9 @@ class InlineFilesTest {
 
   @Test
   void smallFilesNeedNoStorageNode() {
-    AdoptRoot map = Scene.adoption(2);
-    scene.done(
-        new AdoptRoot(
+    ImportClusterMap map = Scene.adoption(2);
+    fixture.done(
+        new ImportClusterMap(
             5,
             1,
             map.cluster(),
@@ -200,46 +205,47 @@ class InlineFilesTest {
                 .toList(),
             map.placementGroups(),
             List.of()));
-    ChunkDemand large = new ChunkDemand(session, 1, 1, List.of(), 0);
-    ChunkDemand any = new ChunkDemand(session, 2, 1, List.of(), 0, /* maybeSmall= */ true);
-    scene.rejected(ErrorCode.NOT_ENOUGH_COPIES, scene.create(ALICE, "f", 0644, large));
+    AllocationRequest large = new AllocationRequest(session, 1, 1, List.of(), 0);
+    AllocationRequest any =
+        new AllocationRequest(session, 2, 1, List.of(), 0, /* maybeSmall= */ true);
+    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, fixture.create(ALICE, "f", 0644, large));
 
-    List<ChunkId> given = scene.done(scene.create(ALICE, "f", 0644, any)).chunks();
-    Inode file = scene.stat("f");
-    scene.rejected(
+    List<ChunkId> given = fixture.done(fixture.create(ALICE, "f", 0644, any)).chunks();
+    Inode file = fixture.stat("f");
+    fixture.rejected(
         ErrorCode.NOT_ENOUGH_COPIES,
-        scene.commit(ALICE, session, file, new NewChunk(0, given.get(0), 5, List.of())));
-    scene.done(scene.commit(ALICE, session, file, Scene.inline(given.get(0), 0, 5)));
-    scene.done(new EndSession(ALICE, session, scene.nowMillis()));
+        fixture.commit(ALICE, session, file, new NewChunk(0, given.get(0), 5, List.of())));
+    fixture.done(fixture.commit(ALICE, session, file, Scene.inline(given.get(0), 0, 5)));
+    fixture.done(new EndSession(ALICE, session, fixture.nowMillis()));
 
-    assertEquals(List.of(), scene.store().all(Allocation.class));
-    assertEquals(List.of(), scene.store().all(Garbage.class), "no node was told of the other");
+    assertEquals(List.of(), fixture.store().all(Allocation.class));
+    assertEquals(List.of(), fixture.store().all(Garbage.class), "no node was told of the other");
   }
 
   @Test
   void p8ARepeatedCommitIsAnsweredFromAnOutcomeWithoutBytes() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    CommitFile commit = scene.commit(ALICE, session, file, small(0, 4_096));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    CommitFile commit = fixture.commit(ALICE, session, file, small(0, 4_096));
     Submission submission =
         new Submission(ALICE, Optional.of(new RequestKey(session, 1, 1, 0)), commit);
-    scene.submit(submission);
+    fixture.submit(submission);
 
-    Batch again = new Batch(scene.store());
+    Batch again = new Batch(fixture.store());
     again.execute(submission);
 
     assertEquals(List.<Change>of(), again.changes());
-    OutcomeRecord outcome = scene.store().all(OutcomeRecord.class).getFirst();
+    OutcomeRecord outcome = fixture.store().all(OutcomeRecord.class).getFirst();
     assertTrue(RowCodec.encode(outcome).length < 100);
-    assertEquals(1, scene.store().all(Chunk.class).size());
+    assertEquals(1, fixture.store().all(Chunk.class).size());
   }
 
   @Test
   void aBatchSaysHowMuchContentItHas() {
-    Inode first = scene.file(ALICE, "a", 0644);
-    Inode second = scene.file(ALICE, "b", 0644);
-    CommitFile one = scene.commit(ALICE, session, first, small(0, 1_000));
-    CommitFile other = scene.commit(ALICE, session, second, small(0, 1_000));
-    Batch batch = new Batch(scene.store());
+    Inode first = fixture.file(ALICE, "a", 0644);
+    Inode second = fixture.file(ALICE, "b", 0644);
+    CommitFile one = fixture.commit(ALICE, session, first, small(0, 1_000));
+    CommitFile other = fixture.commit(ALICE, session, second, small(0, 1_000));
+    Batch batch = new Batch(fixture.store());
 
     batch.execute(new Submission(ALICE, Optional.empty(), one));
     batch.execute(new Submission(ALICE, Optional.empty(), other));
@@ -249,11 +255,11 @@ class InlineFilesTest {
 
   @Test
   void onlyAdministratorsSetThePolicyWithinItsBounds() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.inline(ALICE, "demo", 0));
-    scene.rejected(
+    fixture.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.inline(ALICE, "demo", 0));
+    fixture.rejected(
         ErrorCode.INVALID_ARGUMENT, NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_537));
-    scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
+    fixture.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 65_536));
     assertEquals(
-        NAMESPACE, scene.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 0)).ids().getFirst());
+        NAMESPACE, fixture.done(NamespaceUpdates.inline(Scene.ADMIN, "demo", 0)).ids().getFirst());
   }
 }

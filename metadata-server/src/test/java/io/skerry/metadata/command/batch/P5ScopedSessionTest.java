@@ -20,26 +20,26 @@ class P5ScopedSessionTest {
   private static final Caller TOKEN =
       new Caller(ALICE.principal(), ALICE.uid(), ALICE.gid(), ALICE.groups(), false, "/demo");
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private Outcome mkdir(Caller caller, long session, long number) {
     MakeDirectory command =
-        new MakeDirectory(scene.tick(), caller, at("d" + session), Mode.of(0755));
+        new MakeDirectory(fixture.tick(), caller, at("d" + session), Mode.of(0755));
     RequestKey request = new RequestKey(session, number, number);
-    return scene.submit(new Submission(caller, Optional.of(request), command));
+    return fixture.submit(new Submission(caller, Optional.of(request), command));
   }
 
   @Test
   void itNeitherEndsNorUsesThoseOfItsUser() {
-    long hers = scene.session(ALICE);
-    long own = scene.session(TOKEN);
+    long hers = fixture.session(ALICE);
+    long own = fixture.session(TOKEN);
 
-    scene.rejected(ErrorCode.NOT_PERMITTED, new EndSession(TOKEN, hers, scene.nowMillis()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new EndSession(TOKEN, hers, fixture.nowMillis()));
     Outcome foreign = mkdir(TOKEN, hers, 1L << 60);
 
     assertEquals(ErrorCode.SESSION_LOST, assertInstanceOf(Outcome.Rejected.class, foreign).code());
     assertInstanceOf(Outcome.Done.class, mkdir(ALICE, hers, 1));
     assertInstanceOf(Outcome.Done.class, mkdir(TOKEN, own, 1));
-    scene.done(new EndSession(TOKEN, own, scene.nowMillis()));
+    fixture.done(new EndSession(TOKEN, own, fixture.nowMillis()));
   }
 }

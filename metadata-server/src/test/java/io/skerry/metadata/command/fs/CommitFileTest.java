@@ -9,17 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.replication.ConfirmTasks;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.permission.Caller;
@@ -35,64 +35,64 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CommitFileTest {
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
-  private final Inode file = scene.file(ALICE, "f", 0644);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
+  private final Inode file = fixture.file(ALICE, "f", 0644);
 
-  private NewChunk chunk(long offset, int length, int copies) {
-    ChunkId id = scene.chunks(ALICE, session, 1).get(0);
-    return scene.written(session, id, offset, length, copies);
+  private NewChunk chunk(long offset, int length, int replicas) {
+    ChunkId id = fixture.chunks(ALICE, session, 1).get(0);
+    return fixture.written(session, id, offset, length, replicas);
   }
 
   private List<String> extents() {
-    return scene.store().all(Extent.class).stream()
+    return fixture.store().all(Extent.class).stream()
         .map(e -> e.offset() + "+" + e.length() + "@" + e.chunk().low() + ":" + e.chunkOffset())
         .toList();
   }
 
   @Test
   void newBytesTrimAndSplitWhatTheyCover() {
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3)));
-    scene.done(scene.commit(ALICE, session, file, chunk(40, 20, 3)));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(40, 20, 3)));
 
     assertEquals(List.of("0+40@1:0", "40+20@2:0", "60+40@1:60"), extents());
-    assertEquals(80, scene.store().all(Chunk.class).get(0).liveBytes());
-    assertEquals(100, scene.stat("f").size());
-    assertEquals(3, scene.stat("f").version());
+    assertEquals(80, fixture.store().all(Chunk.class).get(0).liveBytes());
+    assertEquals(100, fixture.stat("f").size());
+    assertEquals(3, fixture.stat("f").version());
   }
 
   @Test
   void aChunkWithoutLiveBytesBecomesGarbageAfterTheGrace() {
-    scene.done(scene.commit(ALICE, session, file, chunk(10, 100, 2)));
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 110, 3)));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(10, 100, 2)));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 110, 3)));
 
-    Garbage garbage = scene.store().all(Garbage.class).get(0);
+    Garbage garbage = fixture.store().all(Garbage.class).get(0);
     assertEquals(1, garbage.chunk().low());
     assertEquals(3, garbage.nodes().size());
-    assertEquals(scene.nowMillis() + 60_000, garbage.notBeforeMillis());
-    assertEquals(List.of(), scene.store().all(Debt.class), "debts go with their chunk");
-    assertEquals(1, scene.store().all(FileKey.class).get(0).chunks());
+    assertEquals(fixture.nowMillis() + 60_000, garbage.notBeforeMillis());
+    assertEquals(List.of(), fixture.store().all(MissingReplica.class), "debts go with their chunk");
+    assertEquals(1, fixture.store().all(FileKey.class).get(0).chunks());
   }
 
   @Test
   void replaceIsTheWholeContent() {
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3), chunk(100, 50, 3)));
-    scene.done(Scene.replacing(scene.commit(ALICE, session, file, chunk(0, 7, 3))));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3), chunk(100, 50, 3)));
+    fixture.done(Scene.replacing(fixture.commit(ALICE, session, file, chunk(0, 7, 3))));
 
     assertEquals(List.of("0+7@3:0"), extents());
-    assertEquals(7, scene.stat("f").size());
-    scene.done(Scene.replacing(scene.commit(ALICE, session, file)));
-    assertEquals(0, scene.stat("f").size());
+    assertEquals(7, fixture.stat("f").size());
+    fixture.done(Scene.replacing(fixture.commit(ALICE, session, file)));
+    assertEquals(0, fixture.stat("f").size());
   }
 
   @Test
   void p1TooFewReceiptsAreRefusedAndMissingCopiesAreDebts() {
     NewChunk one = chunk(0, 10, 1);
-    scene.rejected(ErrorCode.NOT_ENOUGH_COPIES, scene.commit(ALICE, session, file, one));
-    NewChunk two = scene.written(session, one.chunk(), 0, 10, 2);
-    scene.done(scene.commit(ALICE, session, file, two));
+    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, fixture.commit(ALICE, session, file, one));
+    NewChunk two = fixture.written(session, one.chunk(), 0, 10, 2);
+    fixture.done(fixture.commit(ALICE, session, file, two));
 
-    assertEquals(1, scene.store().all(Debt.class).size());
+    assertEquals(1, fixture.store().all(MissingReplica.class).size());
   }
 
   @Test
@@ -107,9 +107,9 @@ class CommitFileTest {
             first.incarnation(), first.pg(), first.epoch(), 9, good.chunk(), 10, first.checksum());
     for (List<ChunkReceipt> bad :
         List.of(List.of(first, first), List.of(first, other), List.of(first, foreign))) {
-      scene.rejected(
+      fixture.rejected(
           ErrorCode.NOT_ENOUGH_COPIES,
-          scene.commit(ALICE, session, file, new NewChunk(0, good.chunk(), 10, bad)));
+          fixture.commit(ALICE, session, file, new NewChunk(0, good.chunk(), 10, bad)));
     }
   }
 
@@ -131,11 +131,11 @@ class CommitFileTest {
               12345));
       NewChunk chunk = new NewChunk(good.offset(), good.chunk(), 10, shown);
 
-      scene.done(scene.commit(ALICE, session, file, chunk));
+      fixture.done(fixture.commit(ALICE, session, file, chunk));
 
-      assertEquals(lie + 1, scene.store().all(Debt.class).size());
+      assertEquals(lie + 1, fixture.store().all(MissingReplica.class).size());
       assertEquals(
-          real.checksum(), scene.store().get(Chunk.key(real.chunk())).orElseThrow().checksum());
+          real.checksum(), fixture.store().get(Chunk.key(real.chunk())).orElseThrow().checksum());
     }
   }
 
@@ -144,25 +144,25 @@ class CommitFileTest {
     NewChunk old = chunk(0, 10, 3);
     moved(PlacementGroup.State.LEAVING, PlacementGroup.State.FILLING);
 
-    scene.done(scene.commit(ALICE, session, file, old));
+    fixture.done(fixture.commit(ALICE, session, file, old));
 
-    assertEquals(1, scene.store().all(Debt.class).size(), "the new member has none");
+    assertEquals(1, fixture.store().all(MissingReplica.class).size(), "the new member has none");
   }
 
   @Test
   void theOwnersTimesComeWithTheCommit() {
-    CommitFile plain = scene.commit(ALICE, session, file, chunk(0, 10, 3));
-    scene.done(Scene.at(plain, new CommitFile.Given(OptionalInt.of(0751), 7, 8)));
+    CommitFile plain = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
+    fixture.done(Scene.at(plain, new CommitFile.Given(OptionalInt.of(0751), 7, 8)));
 
-    assertEquals(0751, scene.stat("f").ownership().mode());
-    assertEquals(7, scene.stat("f").times().atimeNanos());
-    assertEquals(8, scene.stat("f").times().mtimeNanos());
-    assertEquals(plain.nowNanos(), scene.stat("f").times().ctimeNanos());
+    assertEquals(0751, fixture.stat("f").ownership().mode());
+    assertEquals(7, fixture.stat("f").times().atimeNanos());
+    assertEquals(8, fixture.stat("f").times().mtimeNanos());
+    assertEquals(plain.nowNanos(), fixture.stat("f").times().ctimeNanos());
 
-    CommitFile later = scene.commit(ALICE, session, file, chunk(0, 10, 3));
-    scene.done(later);
-    assertEquals(7, scene.stat("f").times().atimeNanos());
-    assertEquals(later.nowNanos(), scene.stat("f").times().mtimeNanos());
+    CommitFile later = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
+    fixture.done(later);
+    assertEquals(7, fixture.stat("f").times().atimeNanos());
+    assertEquals(later.nowNanos(), fixture.stat("f").times().mtimeNanos());
   }
 
   @Test
@@ -170,46 +170,47 @@ class CommitFileTest {
     NewChunk old = chunk(0, 10, 2);
     moved(PlacementGroup.State.SURPLUS, PlacementGroup.State.FULL);
 
-    scene.rejected(ErrorCode.STALE_EPOCH, scene.commit(ALICE, session, file, old));
+    fixture.rejected(ErrorCode.STALE_EPOCH, fixture.commit(ALICE, session, file, old));
   }
 
   /// In every placement group the first member goes and the node that was none comes.
   private void moved(PlacementGroup.State going, PlacementGroup.State coming) {
-    AdoptRoot now = Scene.adoption(2);
+    ImportClusterMap now = Scene.adoption(2);
     List<PlacementGroup> groups = new ArrayList<>();
     for (PlacementGroup group : now.placementGroups()) {
       List<PlacementGroup.Member> members = new ArrayList<>(group.members());
       int fourth = IntStream.rangeClosed(1, 4).filter(n -> !group.nodes().contains(n)).sum();
       members.set(0, new PlacementGroup.Member(members.get(0).node(), going, 2));
       members.add(new PlacementGroup.Member(fourth, coming, 2));
-      groups.add(new PlacementGroup(group.id(), 2, group.copies(), members));
+      groups.add(new PlacementGroup(group.id(), 2, group.replicas(), members));
     }
-    scene.done(new AdoptRoot(5, 1, now.cluster(), 2, now.nodes(), groups, now.namespaces()));
+    fixture.done(
+        new ImportClusterMap(5, 1, now.cluster(), 2, now.nodes(), groups, now.namespaces()));
   }
 
   @Test
   void aChunkIsCommittedOnce() {
     NewChunk chunk = chunk(0, 10, 3);
-    scene.done(scene.commit(ALICE, session, file, chunk));
+    fixture.done(fixture.commit(ALICE, session, file, chunk));
 
-    scene.rejected(ErrorCode.NOT_ALLOCATED, scene.commit(ALICE, session, file, chunk));
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, session, file, chunk));
   }
 
   @Test
   void chunksOfAnotherSessionAreRefused() {
-    long other = scene.session(ALICE);
+    long other = fixture.session(ALICE);
     NewChunk chunk = chunk(0, 10, 3);
 
-    scene.rejected(ErrorCode.NOT_ALLOCATED, scene.commit(ALICE, other, file, chunk));
-    scene.rejected(ErrorCode.SESSION_LOST, scene.commit(BOB, session, file, chunk));
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, other, file, chunk));
+    fixture.rejected(ErrorCode.SESSION_LOST, fixture.commit(BOB, session, file, chunk));
   }
 
   @Test
   void ifVersionDetectsAnotherWriter() {
-    CommitFile commit = scene.commit(ALICE, session, file, chunk(0, 10, 3));
+    CommitFile commit = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
     CommitFile late =
         new CommitFile(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             session,
             NAMESPACE,
@@ -219,88 +220,89 @@ class CommitFileTest {
             CommitFile.Where.INSTEAD,
             CommitFile.Given.NONE,
             1);
-    scene.done(commit);
+    fixture.done(commit);
 
-    scene.rejected(ErrorCode.VERSION_CONFLICT, late);
+    fixture.rejected(ErrorCode.VERSION_CONFLICT, late);
   }
 
   @Test
   void p5OnlyWhoOpenedForWritingCommits() {
-    long bobs = scene.session(BOB);
-    scene.rejected(ErrorCode.PERMISSION_DENIED, scene.commit(BOB, bobs, file));
-    ChunkDemand demand = new ChunkDemand(bobs, 1, 7, List.of(), 0);
-    OpenForWrite open = new OpenForWrite(scene.tick(), BOB, at("f"), Scene.KEY, demand);
-    scene.rejected(ErrorCode.PERMISSION_DENIED, open);
+    long bobs = fixture.session(BOB);
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobs, file));
+    AllocationRequest demand = new AllocationRequest(bobs, 1, 7, List.of(), 0);
+    OpenForWrite open = new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, demand);
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, open);
     chmod(0666);
-    ChunkId chunk = scene.done(open).chunks().get(0);
+    ChunkId chunk = fixture.done(open).chunks().get(0);
     chmod(0600);
 
-    scene.done(scene.commit(BOB, bobs, file, scene.written(bobs, chunk, 0, 5, 3)));
-    scene.rejected(ErrorCode.PERMISSION_DENIED, open);
+    fixture.done(fixture.commit(BOB, bobs, file, fixture.written(bobs, chunk, 0, 5, 3)));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, open);
   }
 
   @Test
   void p6OnlyWhatTheSessionHoldsStillBecomesGarbageWhenItIsReleased() {
-    List<ChunkId> own = scene.chunks(ALICE, session, 2);
-    ChunkId bobs = scene.chunks(BOB, scene.session(BOB), 1).getFirst();
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, own.get(0), 0, 5, 3)));
+    List<ChunkId> own = fixture.chunks(ALICE, session, 2);
+    ChunkId bobs = fixture.chunks(BOB, fixture.session(BOB), 1).getFirst();
+    fixture.done(
+        fixture.commit(ALICE, session, file, fixture.written(session, own.get(0), 0, 5, 3)));
     CommitFile late =
-        scene.commit(ALICE, session, file, scene.written(session, own.get(1), 5, 5, 3));
+        fixture.commit(ALICE, session, file, fixture.written(session, own.get(1), 5, 5, 3));
     List<ChunkId> all = List.of(own.get(0), own.get(1), bobs);
-    List<Long> keys = scene.fileKeys(ALICE, session, 1);
+    List<Long> keys = fixture.fileKeys(ALICE, session, 1);
 
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.SESSION_LOST, new ReleaseAllocations(0, BOB, session, NAMESPACE, all, keys));
-    scene.done(new ReleaseAllocations(0, ALICE, session, NAMESPACE, all, keys));
+    fixture.done(new ReleaseAllocations(0, ALICE, session, NAMESPACE, all, keys));
 
     assertEquals(
         List.of(own.get(1)),
-        scene.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
+        fixture.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
     assertEquals(
         List.of(bobs),
-        scene.store().all(Allocation.class).stream().map(Allocation::chunk).toList());
-    scene.rejected(ErrorCode.NOT_ALLOCATED, late);
+        fixture.store().all(Allocation.class).stream().map(Allocation::chunk).toList());
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, late);
   }
 
   @Test
   void p5TheRightToWriteEndsWithTheLastOpen() {
-    long bobs = scene.session(BOB);
+    long bobs = fixture.session(BOB);
     CloseForWrite close = new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id()));
     chmod(0666);
     assertFalse(counted(ALICE, session));
     assertTrue(counted(BOB, bobs));
     assertTrue(counted(BOB, bobs));
-    scene.rejected(ErrorCode.SESSION_LOST, new CloseForWrite(ALICE, bobs, NAMESPACE, List.of()));
+    fixture.rejected(ErrorCode.SESSION_LOST, new CloseForWrite(ALICE, bobs, NAMESPACE, List.of()));
 
-    scene.done(close);
-    scene.done(scene.commit(BOB, bobs, file));
-    scene.done(close);
+    fixture.done(close);
+    fixture.done(fixture.commit(BOB, bobs, file));
+    fixture.done(close);
 
-    scene.rejected(ErrorCode.PERMISSION_DENIED, scene.commit(BOB, bobs, file));
-    assertEquals(List.of(), scene.store().all(Allocation.class));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobs, file));
+    assertEquals(List.of(), fixture.store().all(Allocation.class));
   }
 
   @Test
   void anOpenWithoutAValidCountKeepsItsRight() {
-    long bobs = scene.session(BOB);
+    long bobs = fixture.session(BOB);
     chmod(0666);
-    scene.done(
+    fixture.done(
         state -> {
           state.put(Allocation.handle(bobs, NAMESPACE, file.id()));
           return Outcome.done(0L);
         });
     assertTrue(counted(BOB, bobs));
 
-    scene.done(new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id())));
+    fixture.done(new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id())));
 
-    scene.done(scene.commit(BOB, bobs, file));
+    fixture.done(fixture.commit(BOB, bobs, file));
   }
 
   /// Opens the file for writing.
   private boolean counted(Caller caller, long own) {
-    ChunkDemand none = new ChunkDemand(own, 0, 7, List.of(), 0);
-    OpenForWrite open = new OpenForWrite(scene.tick(), caller, at("f"), Scene.KEY, none);
-    return scene.done(open).ids().get(2) == 1;
+    AllocationRequest none = new AllocationRequest(own, 0, 7, List.of(), 0);
+    OpenForWrite open = new OpenForWrite(fixture.tick(), caller, at("f"), Scene.KEY, none);
+    return fixture.done(open).ids().get(2) == 1;
   }
 
   private void chmod(int mode) {
@@ -313,73 +315,79 @@ class CommitFileTest {
             OptionalLong.empty(),
             false,
             false);
-    scene.done(new SetAttributes(scene.tick(), ALICE, at("f"), change));
+    fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), change));
   }
 
   @Test
   void truncateCutsAndGrowsWithAHole() {
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3)));
-    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 30));
-    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 500));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 30));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 500));
 
     assertEquals(List.of("0+30@1:0"), extents());
-    assertEquals(500, scene.stat("f").size());
-    scene.rejected(ErrorCode.FILE_TOO_LARGE, new Truncate(scene.tick(), ALICE, at("f"), -1));
+    assertEquals(500, fixture.stat("f").size());
+    fixture.rejected(ErrorCode.FILE_TOO_LARGE, new Truncate(fixture.tick(), ALICE, at("f"), -1));
   }
 
   @Test
   void theKeyLivesAsLongAsFileOrChunks() {
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3)));
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
 
-    assertEquals(List.of(), scene.store().all(FileKey.class));
-    assertEquals(1, scene.store().all(Garbage.class).size());
-    assertTrue(scene.store().all(Extent.class).isEmpty());
-    scene.rejected(ErrorCode.STALE, scene.commit(ALICE, session, file));
+    assertEquals(List.of(), fixture.store().all(FileKey.class));
+    assertEquals(1, fixture.store().all(Garbage.class).size());
+    assertTrue(fixture.store().all(Extent.class).isEmpty());
+    fixture.rejected(ErrorCode.STALE, fixture.commit(ALICE, session, file));
   }
 
   @Test
   void aConfirmedCopyClearsItsDebtAndConfirmedDeletionsTheGarbage() {
     NewChunk chunk = chunk(0, 100, 2);
-    scene.done(scene.commit(ALICE, session, file, chunk));
-    Debt debt = scene.store().all(Debt.class).get(0);
+    fixture.done(fixture.commit(ALICE, session, file, chunk));
+    MissingReplica missingReplica = fixture.store().all(MissingReplica.class).get(0);
     ChunkReceipt like = chunk.receipts().get(0);
     ChunkReceipt wrong =
         new ChunkReceipt(
-            like.incarnation(), like.pg(), like.epoch(), debt.node(), like.chunk(), 100, 0);
+            like.incarnation(),
+            like.pg(),
+            like.epoch(),
+            missingReplica.node(),
+            like.chunk(),
+            100,
+            0);
     ChunkReceipt right =
         new ChunkReceipt(
             like.incarnation(),
             like.pg(),
             like.epoch(),
-            debt.node(),
+            missingReplica.node(),
             like.chunk(),
             100,
             like.checksum());
 
-    assertEquals(0, confirm(debt.node(), List.of(), List.of(wrong)));
-    assertEquals(1, confirm(debt.node(), List.of(), List.of(right)));
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
-    for (int node : scene.store().all(Garbage.class).get(0).nodes()) {
+    assertEquals(0, confirm(missingReplica.node(), List.of(), List.of(wrong)));
+    assertEquals(1, confirm(missingReplica.node(), List.of(), List.of(right)));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    for (int node : fixture.store().all(Garbage.class).get(0).nodes()) {
       assertEquals(1, confirm(node, List.of(chunk.chunk()), List.of()));
       assertEquals(0, confirm(node, List.of(chunk.chunk()), List.of()));
     }
-    assertEquals(List.of(), scene.store().all(Garbage.class));
+    assertEquals(List.of(), fixture.store().all(Garbage.class));
   }
 
   private long confirm(int node, List<ChunkId> deleted, List<ChunkReceipt> fetched) {
-    return scene.done(new ConfirmTasks(node, deleted, fetched)).ids().get(0);
+    return fixture.done(new ConfirmTasks(node, deleted, fetched)).ids().get(0);
   }
 
   @Test
   void aVersionStaysWhileBytesAreOnlyAddedBehindIt() {
-    Inode file = scene.file(ALICE, "log", 0644);
-    long writer = scene.session(ALICE);
+    Inode file = fixture.file(ALICE, "log", 0644);
+    long writer = fixture.session(ALICE);
     List<Long> versions = new ArrayList<>();
     for (long offset : new long[] {0, 10, 30, 39}) {
-      ChunkId id = scene.chunks(ALICE, writer, 1).getFirst();
-      scene.done(scene.commit(ALICE, writer, file, scene.written(writer, id, offset, 10, 3)));
-      Inode now = scene.stat("log");
+      ChunkId id = fixture.chunks(ALICE, writer, 1).getFirst();
+      fixture.done(fixture.commit(ALICE, writer, file, fixture.written(writer, id, offset, 10, 3)));
+      Inode now = fixture.stat("log");
       assertEquals(
           offset == 39 ? 0 : versions.size(), versions.stream().filter(now::keeps).count());
       assertFalse(now.keeps(now.version() + 1));

@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Test;
 class CreateWithContentTest {
   private static final long MTIME = 1_234_567;
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private long session;
   private long key;
 
   @BeforeEach
   void aSessionWithAKey() {
-    session = scene.session(ALICE);
-    key = scene.fileKeys(ALICE, session, 1).getFirst();
+    session = fixture.session(ALICE);
+    key = fixture.fileKeys(ALICE, session, 1).getFirst();
   }
 
-  private NewChunk chunk(int copies) {
-    ChunkId chunk = scene.chunks(ALICE, session, 1).getFirst();
-    return scene.written(session, chunk, 0, 100, copies);
+  private NewChunk chunk(int replicas) {
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).getFirst();
+    return fixture.written(session, chunk, 0, 100, replicas);
   }
 
   private CreateFile create(Caller caller, long ownSession, String path, List<NewChunk> chunks) {
     return new CreateFile(
-        scene.tick(),
+        fixture.tick(),
         caller,
         at(path),
         Mode.of(0640),
@@ -52,62 +52,62 @@ class CreateWithContentTest {
   }
 
   private boolean keyLives() {
-    return scene.store().get(FileKey.key(NAMESPACE, key)).isPresent();
+    return fixture.store().get(FileKey.key(NAMESPACE, key)).isPresent();
   }
 
   @Test
   void nameContentAndTimeComeTogether() {
-    scene.done(create(ALICE, session, "f", List.of(chunk(2))));
-    Inode file = scene.stat("f");
+    fixture.done(create(ALICE, session, "f", List.of(chunk(2))));
+    Inode file = fixture.stat("f");
     assertEquals(100, file.size());
     assertEquals(2, file.version());
     assertEquals(0640, file.ownership().mode());
     assertEquals(MTIME, file.times().mtimeNanos());
     assertEquals(key, file.fileKey());
-    assertEquals(1, scene.store().scan(Extent.of(NAMESPACE, file.id()), 9).size());
+    assertEquals(1, fixture.store().scan(Extent.of(NAMESPACE, file.id()), 9).size());
   }
 
   @Test
   void anEmptyFileNeedsNoChunk() {
-    scene.done(create(ALICE, session, "f", List.of()));
-    assertEquals(0, scene.stat("f").size());
-    assertEquals(1, scene.stat("f").version());
+    fixture.done(create(ALICE, session, "f", List.of()));
+    assertEquals(0, fixture.stat("f").size());
+    assertEquals(1, fixture.stat("f").version());
   }
 
   @Test
   void aKeyMakesOneFileOfItsOwnSession() {
-    long other = scene.session(BOB);
-    scene.rejected(ErrorCode.NOT_ALLOCATED, create(BOB, other, "f", List.of()));
-    scene.rejected(ErrorCode.SESSION_LOST, create(BOB, session, "f", List.of()));
-    scene.done(create(ALICE, session, "f", List.of()));
-    scene.rejected(ErrorCode.NOT_ALLOCATED, create(ALICE, session, "g", List.of()));
-    scene.rejected(ErrorCode.ALREADY_EXISTS, create(ALICE, session, "f", List.of()));
+    long other = fixture.session(BOB);
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, create(BOB, other, "f", List.of()));
+    fixture.rejected(ErrorCode.SESSION_LOST, create(BOB, session, "f", List.of()));
+    fixture.done(create(ALICE, session, "f", List.of()));
+    fixture.rejected(ErrorCode.NOT_ALLOCATED, create(ALICE, session, "g", List.of()));
+    fixture.rejected(ErrorCode.ALREADY_EXISTS, create(ALICE, session, "f", List.of()));
   }
 
   @Test
   void p1WithoutEnoughCopiesThereIsNoFile() {
-    scene.rejected(ErrorCode.NOT_ENOUGH_COPIES, create(ALICE, session, "f", List.of(chunk(1))));
+    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, create(ALICE, session, "f", List.of(chunk(1))));
     // Nothing of the attempt is left: the same key still makes the file.
-    scene.done(create(ALICE, session, "f", List.of(chunk(2))));
+    fixture.done(create(ALICE, session, "f", List.of(chunk(2))));
   }
 
   @Test
   void keysThatWereNotUsedGoWithTheSession() {
     NewChunk unused = chunk(2);
     assertTrue(keyLives());
-    scene.done(new EndSession(ALICE, session, scene.nowMillis()));
+    fixture.done(new EndSession(ALICE, session, fixture.nowMillis()));
     assertFalse(keyLives());
     assertEquals(
         List.of(unused.chunk()),
-        scene.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
+        fixture.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
   }
 
   @Test
   void aUsedKeyStaysWithItsFile() {
-    scene.done(create(ALICE, session, "f", List.of(chunk(2))));
-    scene.done(new EndSession(ALICE, session, scene.nowMillis()));
+    fixture.done(create(ALICE, session, "f", List.of(chunk(2))));
+    fixture.done(new EndSession(ALICE, session, fixture.nowMillis()));
     assertTrue(keyLives());
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
     assertFalse(keyLives());
   }
 }

@@ -39,14 +39,14 @@ import org.junit.jupiter.api.Test;
 /// What the change feed says of each command, and to whom. That it says everything is shown by the
 /// simulation, where a copy of the tree is kept by it.
 final class FeedTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private long place() {
-    return FeedRetention.Extent.of(scene.store(), NAMESPACE).last();
+    return FeedRetention.Extent.of(fixture.store(), NAMESPACE).last();
   }
 
   private FollowFeed.Page page(Caller caller, InodeId root, long after) throws RejectedException {
-    return new FollowFeed(caller, NAMESPACE, root, after, 1_000).answer(scene.store());
+    return new FollowFeed(caller, NAMESPACE, root, after, 1_000).answer(fixture.store());
   }
 
   private List<String> seen(Caller caller, InodeId root, long after) {
@@ -63,13 +63,13 @@ final class FeedTest {
   }
 
   private void rename(String from, String to, Rename.Over over) {
-    scene.done(new Rename(scene.tick(), ALICE, at(from), at(to), over));
+    fixture.done(new Rename(fixture.tick(), ALICE, at(from), at(to), over));
   }
 
   private void mode(String path, int mode) {
-    scene.done(
+    fixture.done(
         new SetAttributes(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             at(path),
             new AttributeChange(
@@ -84,9 +84,9 @@ final class FeedTest {
 
   @Test
   void aRenameOverSomethingRemovesThatFirst() {
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "d/a", 0644);
-    scene.file(ALICE, "b", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "d/a", 0644);
+    fixture.file(ALICE, "b", 0644);
     long place = place();
 
     rename("d/a", "b", Rename.Over.REPLACE);
@@ -96,8 +96,8 @@ final class FeedTest {
 
   @Test
   void anExchangeIsToldForBoth() {
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "a", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "a", 0644);
     long place = place();
 
     rename("d", "a", Rename.Over.EXCHANGE);
@@ -107,17 +107,17 @@ final class FeedTest {
 
   @Test
   void aChangeOfAFileIsToldForEachOfItsNames() {
-    Inode one = scene.directory(ALICE, "one", 0755);
-    Inode other = scene.directory(ALICE, "other", 0755);
-    scene.file(ALICE, "one/f", 0644);
-    scene.done(new MakeLink(scene.tick(), ALICE, at("one/f"), at("other/g")));
+    Inode one = fixture.directory(ALICE, "one", 0755);
+    Inode other = fixture.directory(ALICE, "other", 0755);
+    fixture.file(ALICE, "one/f", 0644);
+    fixture.done(new MakeLink(fixture.tick(), ALICE, at("one/f"), at("other/g")));
     long place = place();
 
     mode("one/f", 0600);
 
     assertEquals(List.of("attributes f"), seen(ADMIN, one.id(), place));
     assertEquals(List.of("attributes g"), seen(ADMIN, other.id(), place));
-    scene.done(new Unlink(scene.tick(), ALICE, at("one/f")));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("one/f")));
     long later = place();
     mode("other/g", 0644);
     assertEquals(List.of("attributes other/g"), seen(ADMIN, InodeId.ROOT, later));
@@ -125,14 +125,14 @@ final class FeedTest {
 
   @Test
   void whoWatchesADirectorySeesWhatComesAndGoes() {
-    Inode watched = scene.directory(ALICE, "watched", 0755);
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "d/f", 0644);
+    Inode watched = fixture.directory(ALICE, "watched", 0755);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "d/f", 0644);
     long place = place();
 
     rename("d", "watched/d", Rename.Over.REPLACE);
     rename("watched", "elsewhere", Rename.Over.REPLACE);
-    scene.file(ALICE, "elsewhere/d/g", 0644);
+    fixture.file(ALICE, "elsewhere/d/g", 0644);
     rename("elsewhere/d", "d", Rename.Over.REPLACE);
 
     assertEquals(
@@ -142,32 +142,32 @@ final class FeedTest {
 
   @Test
   void aBatchTellsOfEachMomentAsItWas() {
-    scene.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "d", 0755);
     long place = place();
-    Batch batch = new Batch(scene.store());
+    Batch batch = new Batch(fixture.store());
     for (Command command :
         List.of(
-            new MakeDirectory(scene.tick(), ALICE, at("d/one"), Mode.of(0755)),
-            new Rename(scene.tick(), ALICE, at("d"), at("e"), Rename.Over.REPLACE),
-            new MakeDirectory(scene.tick(), ALICE, at("e/two"), Mode.of(0755)))) {
+            new MakeDirectory(fixture.tick(), ALICE, at("d/one"), Mode.of(0755)),
+            new Rename(fixture.tick(), ALICE, at("d"), at("e"), Rename.Over.REPLACE),
+            new MakeDirectory(fixture.tick(), ALICE, at("e/two"), Mode.of(0755)))) {
       batch.execute(new Submission(ALICE, Optional.empty(), command));
     }
-    scene.store().commit(scene.store().appliedIndex() + 1, batch.changes());
+    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
 
     assertEquals(
         List.of("created d/one", "moved d > e", "created e/two"), seen(ADMIN, InodeId.ROOT, place));
-    assertEquals(1, scene.store().scan(FeedBatch.after(NAMESPACE, place), 10).size());
+    assertEquals(1, fixture.store().scan(FeedBatch.after(NAMESPACE, place), 10).size());
   }
 
   @Test
   void aTreeIsRemovedByOneEventAndItsPurgeByNone() {
-    scene.directory(ALICE, "d", 0755);
-    scene.directory(ALICE, "d/e", 0755);
-    scene.file(ALICE, "d/e/f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "d/e", 0755);
+    fixture.file(ALICE, "d/e/f", 0644);
     long place = place();
 
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
-    while (scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    while (fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
         == 1) {
       // goes on
     }
@@ -177,11 +177,11 @@ final class FeedTest {
 
   @Test
   void whoMayNotListADirectoryDoesNotLearnWhatHappensInIt() throws RejectedException {
-    scene.directory(ALICE, "private", 0700);
-    scene.directory(ALICE, "open", 0755);
+    fixture.directory(ALICE, "private", 0700);
+    fixture.directory(ALICE, "open", 0755);
     long place = place();
-    scene.file(ALICE, "private/secret", 0644);
-    scene.file(ALICE, "open/f", 0644);
+    fixture.file(ALICE, "private/secret", 0644);
+    fixture.file(ALICE, "open/f", 0644);
     rename("private/secret", "open/told", Rename.Over.REPLACE);
     rename("open/f", "private/f", Rename.Over.REPLACE);
 
@@ -196,7 +196,7 @@ final class FeedTest {
 
     // Nor does a directory that is gone tell what it kept.
     mode("private", 0700);
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("private")));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("private")));
     assertEquals(
         List.of("attributes private", "attributes open", "attributes private", "removed private"),
         seen(BOB, InodeId.ROOT, place));
@@ -206,17 +206,17 @@ final class FeedTest {
   void whoFallsBehindWhatIsKeptIsTold() throws RejectedException {
     long place = place();
     for (int i = 0; i < 10; i++) {
-      scene.file(ALICE, "f" + i, 0644);
+      fixture.file(ALICE, "f" + i, 0644);
     }
     FeedRetention six = new FeedRetention(Long.MAX_VALUE / 2, 6);
-    assertEquals(place + 4, six.through(scene.store(), NAMESPACE, scene.tick()));
-    scene.done(new TrimFeed(NAMESPACE, place + 4));
+    assertEquals(place + 4, six.through(fixture.store(), NAMESPACE, fixture.tick()));
+    fixture.done(new TrimFeed(NAMESPACE, place + 4));
 
     RejectedException lost =
         assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 3));
     assertEquals(ErrorCode.PLACE_LOST, lost.code());
     assertEquals(6, page(ADMIN, InodeId.ROOT, place + 4).events().size());
-    assertEquals(6, scene.store().all(FeedBatch.class).size());
+    assertEquals(6, fixture.store().all(FeedBatch.class).size());
     assertEquals(
         ErrorCode.PLACE_LOST,
         assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 11)).code());
@@ -225,27 +225,27 @@ final class FeedTest {
   @Test
   void eventsGoWhenTheyAreOld() {
     for (int i = 0; i < 50; i++) {
-      scene.file(ALICE, "f" + i, 0644);
+      fixture.file(ALICE, "f" + i, 0644);
     }
     long middle = place();
-    long then = scene.tick();
+    long then = fixture.tick();
     for (int i = 50; i < 60; i++) {
-      scene.file(ALICE, "f" + i, 0644);
+      fixture.file(ALICE, "f" + i, 0644);
     }
-    long now = scene.tick();
+    long now = fixture.tick();
 
     assertEquals(
-        middle, new FeedRetention(now - then, 1_000).through(scene.store(), NAMESPACE, now));
-    assertEquals(0, new FeedRetention(now, 1_000).through(scene.store(), NAMESPACE, now));
-    assertEquals(place(), new FeedRetention(-1, 1_000).through(scene.store(), NAMESPACE, now));
+        middle, new FeedRetention(now - then, 1_000).through(fixture.store(), NAMESPACE, now));
+    assertEquals(0, new FeedRetention(now, 1_000).through(fixture.store(), NAMESPACE, now));
+    assertEquals(place(), new FeedRetention(-1, 1_000).through(fixture.store(), NAMESPACE, now));
   }
 
   @Test
   void whatIsWatchedAndGoneIsToldFirst() throws RejectedException {
-    Inode watched = scene.directory(ALICE, "w", 0755);
+    Inode watched = fixture.directory(ALICE, "w", 0755);
     long place = place();
-    scene.file(ALICE, "w/f", 0644);
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("w")));
+    fixture.file(ALICE, "w/f", 0644);
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("w")));
 
     FollowFeed.Page page = page(ADMIN, watched.id(), place);
 
@@ -258,11 +258,11 @@ final class FeedTest {
 
   @Test
   void whatHasHappenedInATreeIsToldAfterItWasRemoved() {
-    scene.directory(ALICE, "t", 0755);
-    Inode inner = scene.directory(ALICE, "t/a", 0755);
+    fixture.directory(ALICE, "t", 0755);
+    Inode inner = fixture.directory(ALICE, "t/a", 0755);
     long place = place();
-    scene.file(ALICE, "t/a/f", 0644);
-    new TrashScene(scene).remove(ALICE, "t");
+    fixture.file(ALICE, "t/a/f", 0644);
+    new TrashScene(fixture).remove(ALICE, "t");
     assertEquals(List.of("created t/a/f", "removed t"), seen(ALICE, InodeId.ROOT, place));
     assertEquals(List.of("created f"), seen(ALICE, inner.id(), place));
   }
@@ -276,16 +276,16 @@ final class FeedTest {
             new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 0),
             new Acl.Entry(Acl.Tag.MASK, 0, 5),
             new Acl.Entry(Acl.Tag.OTHER, 0, 0));
-    scene.done(new SetAcl(scene.tick(), ALICE, at(path), false, list));
+    fixture.done(new SetAcl(fixture.tick(), ALICE, at(path), false, list));
   }
 
   @Test
   void whoMayHaveMissedSomethingUnderAnEarlierListIsTold() {
-    scene.directory(ALICE, "d", 0700);
-    Inode other = scene.directory(ALICE, "other", 0755);
+    fixture.directory(ALICE, "d", 0700);
+    Inode other = fixture.directory(ALICE, "other", 0755);
     allowBob("d", 0);
     long place = place();
-    scene.file(ALICE, "d/f", 0644);
+    fixture.file(ALICE, "d/f", 0644);
     assertEquals(List.of("created d/f"), seen(BOB, InodeId.ROOT, place));
 
     allowBob("d", 5);
@@ -301,14 +301,14 @@ final class FeedTest {
   @Test
   void longPathsMakeShortPages() throws RejectedException {
     String deep = "d";
-    scene.directory(ALICE, deep, 0755);
+    fixture.directory(ALICE, deep, 0755);
     for (int i = 0; i < 15; i++) {
       deep += "/" + "n".repeat(250);
-      scene.directory(ALICE, deep, 0755);
+      fixture.directory(ALICE, deep, 0755);
     }
     long place = place();
     for (int i = 0; i < 400; i++) {
-      scene.file(ALICE, deep + "/" + i, 0644);
+      fixture.file(ALICE, deep + "/" + i, 0644);
     }
 
     FollowFeed.Page first = page(ADMIN, InodeId.ROOT, place);

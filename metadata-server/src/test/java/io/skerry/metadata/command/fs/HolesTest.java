@@ -13,18 +13,18 @@ import org.junit.jupiter.api.Test;
 class HolesTest {
   private static final String PATH = "/file";
 
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
-  private final Inode file = scene.file(ALICE, PATH, 0644);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
+  private final Inode file = fixture.file(ALICE, PATH, 0644);
 
   private void write(long offset, int length) {
-    ChunkId chunk = scene.chunks(ALICE, session, 1).getFirst();
-    scene.done(
-        scene.commit(ALICE, session, file, scene.written(session, chunk, offset, length, 2)));
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).getFirst();
+    fixture.done(
+        fixture.commit(ALICE, session, file, fixture.written(session, chunk, offset, length, 2)));
   }
 
   private long holes() {
-    return scene.stat(PATH).extras().holeBytes();
+    return fixture.stat(PATH).extras().holeBytes();
   }
 
   @Test
@@ -33,9 +33,9 @@ class HolesTest {
     assertEquals(1_000, holes());
     write(950, 100);
     assertEquals(950, holes());
-    scene.done(new PunchHole(scene.tick(), ALICE, at(PATH), 900, 60));
+    fixture.done(new PunchHole(fixture.tick(), ALICE, at(PATH), 900, 60));
     assertEquals(960, holes());
-    scene.done(new Truncate(scene.tick(), ALICE, at(PATH), 500));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at(PATH), 500));
     assertEquals(500, holes());
   }
 }

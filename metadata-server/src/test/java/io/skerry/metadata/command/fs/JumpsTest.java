@@ -18,41 +18,41 @@ import org.junit.jupiter.api.Test;
 
 /// New chunks whose bytes belong to several places of a file.
 class JumpsTest {
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
-  private final Inode file = scene.file(ALICE, "f", 0644);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
+  private final Inode file = fixture.file(ALICE, "f", 0644);
 
-  private NewChunk chunk(long offset, int length, int copies) {
-    ChunkId id = scene.chunks(ALICE, session, 1).get(0);
-    return scene.written(session, id, offset, length, copies);
+  private NewChunk chunk(long offset, int length, int replicas) {
+    ChunkId id = fixture.chunks(ALICE, session, 1).get(0);
+    return fixture.written(session, id, offset, length, replicas);
   }
 
   private List<String> extents() {
-    return scene.store().all(Extent.class).stream()
+    return fixture.store().all(Extent.class).stream()
         .map(e -> e.offset() + "+" + e.length() + "@" + e.chunk().low() + ":" + e.chunkOffset())
         .toList();
   }
 
   @Test
   void aChunkThatJumpsLivesUntilAllItsPlacesAreWrittenAgain() {
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
     NewChunk jumping = chunk(50, 30, 3).withJumps(List.of(new Jump(10, 200), new Jump(25, 0)));
-    scene.done(scene.commit(ALICE, session, file, jumping, chunk(60, 40, 3)));
+    fixture.done(fixture.commit(ALICE, session, file, jumping, chunk(60, 40, 3)));
 
     assertEquals(
         List.of("0+5@2:25", "5+45@1:5", "50+10@2:0", "60+40@3:0", "200+15@2:10"), extents());
-    assertEquals(215, scene.stat("f").size());
-    scene.done(scene.commit(ALICE, session, file, chunk(0, 100, 3)));
-    assertEquals(15, scene.store().all(Chunk.class).get(0).liveBytes());
-    scene.done(scene.commit(ALICE, session, file, chunk(200, 15, 3)));
-    assertEquals(3, scene.store().all(Garbage.class).size());
+    assertEquals(215, fixture.stat("f").size());
+    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    assertEquals(15, fixture.store().all(Chunk.class).get(0).liveBytes());
+    fixture.done(fixture.commit(ALICE, session, file, chunk(200, 15, 3)));
+    assertEquals(3, fixture.store().all(Garbage.class).size());
   }
 
   @Test
   void jumpsThatMakeNoSenseAreRefused() {
     NewChunk chunk = chunk(0, 3_000, 3);
     List<Jump> many =
-        IntStream.rangeClosed(1, CommitFile.CHUNKS_MAX).mapToObj(i -> new Jump(i, 2L * i)).toList();
+        IntStream.rangeClosed(1, CommitFile.MAX_CHUNKS).mapToObj(i -> new Jump(i, 2L * i)).toList();
     for (List<Jump> bad :
         List.of(
             List.of(new Jump(0, 5_000)),
@@ -64,11 +64,12 @@ class JumpsTest {
             List.of(new Jump(20, 5_000), new Jump(20, 9_000)),
             List.of(new Jump(20, 19)),
             many)) {
-      scene.rejected(
-          ErrorCode.INVALID_ARGUMENT, scene.commit(ALICE, session, file, chunk.withJumps(bad)));
+      fixture.rejected(
+          ErrorCode.INVALID_ARGUMENT, fixture.commit(ALICE, session, file, chunk.withJumps(bad)));
     }
     NewChunk far = chunk.withJumps(List.of(new Jump(1, Long.MAX_VALUE)));
-    scene.rejected(ErrorCode.FILE_TOO_LARGE, scene.commit(ALICE, session, file, far));
-    scene.done(scene.commit(ALICE, session, file, chunk.withJumps(many.subList(1, many.size()))));
+    fixture.rejected(ErrorCode.FILE_TOO_LARGE, fixture.commit(ALICE, session, file, far));
+    fixture.done(
+        fixture.commit(ALICE, session, file, chunk.withJumps(many.subList(1, many.size()))));
   }
 }

@@ -14,9 +14,9 @@ import io.skerry.metadata.model.Acl.Entry;
 import io.skerry.metadata.model.Acl.Tag;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.inode.AttributeChange;
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
 /// P5: who could read a file may have kept its key, which seals nothing that is written after he no
 /// longer can.
 class KnownKeyTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private boolean held;
 
   @Test
   void laterContentHasAnotherKeyOnceFewerMayRead() {
-    scene.holds(new Holder(/* remembers= */ false));
-    long session = scene.session(ALICE);
-    Inode file = scene.file(ALICE, "f", 0644);
-    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, chunk, 0, 10, 3)));
+    fixture.holds(new Holder(/* remembers= */ false));
+    long session = fixture.session(ALICE);
+    Inode file = fixture.file(ALICE, "f", 0644);
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
+    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 10, 3)));
     long first = file.fileKey();
     allow(0666);
     assertEquals(first, keyOfNextWriter());
@@ -49,16 +49,16 @@ class KnownKeyTest {
     long second = keyOfNextWriter();
     assertNotEquals(first, second);
     assertEquals(second, keyOfNextWriter());
-    assertEquals(2, scene.store().all(FileKey.class).size(), "the first opens what is there");
+    assertEquals(2, fixture.store().all(FileKey.class).size(), "the first opens what is there");
   }
 
   @Test
   void anOpenThatHadToWaitIsNobodyWhoWritesUnderIt() {
-    long first = scene.file(ALICE, "f", 0644).fileKey();
+    long first = fixture.file(ALICE, "f", 0644).fileKey();
     allow(0600);
     Holder holder = new Holder(/* remembers= */ true);
-    scene.holds(holder);
-    Batch refusing = new Batch(scene.store(), holder, Optional.empty(), changes -> false);
+    fixture.holds(holder);
+    Batch refusing = new Batch(fixture.store(), holder, Optional.empty(), changes -> false);
     assertEquals(
         Optional.empty(), refusing.tryExecute(new Submission(ALICE, Optional.empty(), open())));
 
@@ -68,12 +68,12 @@ class KnownKeyTest {
 
   @Test
   void aModeThatComesWithACommitCounts() {
-    long session = scene.session(ALICE);
-    Inode file = scene.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    Inode file = fixture.file(ALICE, "f", 0644);
     CommitFile.Given mode = new CommitFile.Given(OptionalInt.of(0600), 0, 0);
-    scene.done(
+    fixture.done(
         new CommitFile(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             session,
             Scene.NAMESPACE,
@@ -89,7 +89,7 @@ class KnownKeyTest {
 
   @Test
   void accessControlListsAndOwnersCount() {
-    long first = scene.file(ALICE, "f", 0644).fileKey();
+    long first = fixture.file(ALICE, "f", 0644).fileKey();
     List<Acl.Entry> list =
         List.of(
             new Entry(Tag.OWNER, 0, 6),
@@ -97,10 +97,10 @@ class KnownKeyTest {
             new Entry(Tag.OWNING_GROUP, 0, 4),
             new Entry(Tag.MASK, 0, 4),
             new Entry(Tag.OTHER, 0, 4));
-    scene.done(new SetAcl(scene.tick(), ALICE, at("f"), false, list));
+    fixture.done(new SetAcl(fixture.tick(), ALICE, at("f"), false, list));
     long second = keyOfNextWriter();
     assertNotEquals(first, second);
-    assertEquals(1, scene.store().all(FileKey.class).size(), "the first has sealed nothing");
+    assertEquals(1, fixture.store().all(FileKey.class).size(), "the first has sealed nothing");
 
     change(OptionalInt.empty(), OptionalInt.of(3000));
     assertNotEquals(second, keyOfNextWriter());
@@ -120,19 +120,19 @@ class KnownKeyTest {
             OptionalLong.empty(),
             false,
             false);
-    scene.done(new SetAttributes(scene.tick(), ALICE, at("f"), change));
+    fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), change));
   }
 
   private OpenForWrite open() {
-    ChunkDemand none = new ChunkDemand(0, 0, 0, List.of(), 0);
-    return new OpenForWrite(scene.tick(), ALICE, at("f"), scene.key(), none);
+    AllocationRequest none = new AllocationRequest(0, 0, 0, List.of(), 0);
+    return new OpenForWrite(fixture.tick(), ALICE, at("f"), fixture.key(), none);
   }
 
   private long keyOfNextWriter() {
-    return scene.done(open()).ids().get(1);
+    return fixture.done(open()).ids().get(1);
   }
 
-  private final class Holder implements Holds {
+  private final class Holder implements OpenFileLeases {
     private final boolean remembers;
 
     Holder(boolean remembers) {

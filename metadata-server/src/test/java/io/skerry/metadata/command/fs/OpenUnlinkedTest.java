@@ -12,18 +12,18 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Detached;
+import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
@@ -41,15 +41,15 @@ import org.junit.jupiter.api.Test;
 class OpenUnlinkedTest {
   private static final int ROWS = 100;
 
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
   private final Set<InodeId> open = new HashSet<>();
   private final Map<InodeId, Long> opened = new HashMap<>();
 
   @BeforeEach
   void hold() {
-    scene.holds(
-        new Holds() {
+    fixture.holds(
+        new OpenFileLeases() {
           @Override
           public long lifeMillis() {
             return 7_000;
@@ -69,22 +69,23 @@ class OpenUnlinkedTest {
 
   /// A file of one chunk.
   private Inode file(String path) {
-    Inode file = scene.file(ALICE, path, 0644);
+    Inode file = fixture.file(ALICE, path, 0644);
     write(file, 0);
-    return scene.stat(path);
+    return fixture.stat(path);
   }
 
   private void write(Inode file, long offset) {
-    NewChunk chunk = scene.written(session, scene.chunks(ALICE, session, 1).get(0), offset, 10, 3);
-    scene.done(scene.commit(ALICE, session, file, chunk));
+    NewChunk chunk =
+        fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), offset, 10, 3);
+    fixture.done(fixture.commit(ALICE, session, file, chunk));
   }
 
   private Inode row(Inode file) {
-    return scene.store().get(Inode.key(NAMESPACE, file.id())).orElseThrow();
+    return fixture.store().get(Inode.key(NAMESPACE, file.id())).orElseThrow();
   }
 
   private void unlink(String path) {
-    scene.done(new Unlink(scene.tick(), ALICE, at(path)));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at(path)));
   }
 
   private static FileTarget number(Inode file) {
@@ -92,17 +93,20 @@ class OpenUnlinkedTest {
   }
 
   private long purge() {
-    return scene.done(new PurgeStep(scene.tick(), ROWS, PurgeStep.Start.BEGINNING)).ids().get(0);
+    return fixture
+        .done(new PurgeStep(fixture.tick(), ROWS, PurgeStep.Start.BEGINNING))
+        .ids()
+        .get(0);
   }
 
   private void assertNothingLeft() {
-    assertEquals(1, scene.store().all(Inode.class).size());
-    assertEquals(List.of(), scene.store().all(Extent.class));
-    assertEquals(List.of(), scene.store().all(Chunk.class));
-    assertEquals(List.of(), scene.store().all(FileKey.class));
-    assertEquals(List.of(), scene.store().all(Detached.class));
+    assertEquals(1, fixture.store().all(Inode.class).size());
+    assertEquals(List.of(), fixture.store().all(Extent.class));
+    assertEquals(List.of(), fixture.store().all(Chunk.class));
+    assertEquals(List.of(), fixture.store().all(FileKey.class));
+    assertEquals(List.of(), fixture.store().all(DetachedInode.class));
     Counter live =
-        scene.store().get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE)).orElseThrow();
+        fixture.store().get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE)).orElseThrow();
     assertEquals(1, live.last());
   }
 
@@ -111,14 +115,14 @@ class OpenUnlinkedTest {
     Inode file = file("f");
     open.add(file.id());
     unlink("f");
-    assertFalse(scene.exists("f"));
+    assertFalse(fixture.exists("f"));
     assertEquals(0, row(file).links());
 
     write(file, 10);
     assertEquals(20, row(file).size());
-    scene.done(new Truncate(scene.tick(), ALICE, number(file), 15));
+    fixture.done(new Truncate(fixture.tick(), ALICE, number(file), 15));
     OpenForRead read = new OpenForRead(ALICE, number(file), 0, 10, 0);
-    OpenForRead.Content content = read.answer(scene.store());
+    OpenForRead.Content content = read.answer(fixture.store());
     assertEquals(15, content.inode().size());
     assertEquals(2, content.extents().size());
     assertEquals(0, row(file).links());
@@ -130,11 +134,11 @@ class OpenUnlinkedTest {
     open.add(file.id());
     unlink("f");
 
-    scene.rejected(
-        ErrorCode.NOT_FOUND, new MakeLink(scene.tick(), ALICE, number(file), at("again")));
+    fixture.rejected(
+        ErrorCode.NOT_FOUND, new MakeLink(fixture.tick(), ALICE, number(file), at("again")));
     OpenForRead bobs = new OpenForRead(BOB, number(file), 0, 10, 0);
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> bobs.answer(scene.store()));
+        assertThrows(RejectedException.class, () -> bobs.answer(fixture.store()));
     assertEquals(ErrorCode.PERMISSION_DENIED, refused.code());
   }
 
@@ -149,41 +153,42 @@ class OpenUnlinkedTest {
     unlink("f");
 
     FileTarget held = opened(file, FileTarget.Opened.HELD);
-    assertEquals(0, new Lookup(BOB, held).answer(scene.store()).links());
-    assertEquals(10, new OpenForRead(BOB, held, 0, 10, 0).answer(scene.store()).inode().size());
+    assertEquals(0, new Lookup(BOB, held).answer(fixture.store()).links());
+    assertEquals(10, new OpenForRead(BOB, held, 0, 10, 0).answer(fixture.store()).inode().size());
     rejectedQuery(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, number(file), 0, 10, 0));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetAttributes(scene.tick(), BOB, held, mode(0777)));
-    scene.done(new SetAttributes(scene.tick(), ALICE, held, mode(0600)));
+    fixture.rejected(
+        ErrorCode.NOT_PERMITTED, new SetAttributes(fixture.tick(), BOB, held, mode(0777)));
+    fixture.done(new SetAttributes(fixture.tick(), ALICE, held, mode(0600)));
     rejectedQuery(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, held, 0, 10, 0));
   }
 
   @Test
   void contentBehindAClosedDoorIsReadUntilTheHandleExpires() throws RejectedException {
-    scene.directory(ALICE, "closed", 0700);
+    fixture.directory(ALICE, "closed", 0700);
     Inode file = file("closed/f");
     OpenForRead held = new OpenForRead(BOB, opened(file, FileTarget.Opened.HELD), 0, 10, 0);
     rejectedQuery(ErrorCode.CAPABILITY_REFUSED, held);
     OpenForRead lately = new OpenForRead(BOB, opened(file, FileTarget.Opened.LATELY), 0, 10, 0);
-    assertEquals(10, lately.answer(scene.store()).inode().size());
+    assertEquals(10, lately.answer(fixture.store()).inode().size());
   }
 
   @Test
   void whoHasItOpenForWritingCutsItWhateverItsModeIsNow() {
-    Inode file = scene.file(ALICE, "f", 0666);
-    long bobs = scene.session(BOB);
+    Inode file = fixture.file(ALICE, "f", 0666);
+    long bobs = fixture.session(BOB);
     FileTarget held = opened(file, FileTarget.Opened.HELD_TO_WRITE);
     FileTarget read = opened(file, FileTarget.Opened.LATELY);
-    ChunkDemand none = new ChunkDemand(bobs, 0, 1, List.of(), 0);
-    scene.done(new OpenForWrite(scene.tick(), BOB, at("f"), Scene.KEY, none));
-    scene.done(new SetAttributes(scene.tick(), ALICE, at("f"), mode(0400)));
+    AllocationRequest none = new AllocationRequest(bobs, 0, 1, List.of(), 0);
+    fixture.done(new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, none));
+    fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), mode(0400)));
 
-    scene.done(new Truncate(scene.tick(), BOB, held, 5, bobs));
-    scene.done(new Truncate(scene.tick(), ALICE, held, 6, session));
-    scene.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(scene.tick(), BOB, held, 5));
-    scene.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(scene.tick(), ALICE, at("f"), 5));
-    scene.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(scene.tick(), BOB, read, 5, bobs));
-    scene.rejected(
-        ErrorCode.PERMISSION_DENIED, new Truncate(scene.tick(), ALICE, read, 5, session));
+    fixture.done(new Truncate(fixture.tick(), BOB, held, 5, bobs));
+    fixture.done(new Truncate(fixture.tick(), ALICE, held, 6, session));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, held, 5));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), ALICE, at("f"), 5));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, read, 5, bobs));
+    fixture.rejected(
+        ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), ALICE, read, 5, session));
   }
 
   private static AttributeChange mode(int mode) {
@@ -199,7 +204,7 @@ class OpenUnlinkedTest {
 
   private void rejectedQuery(ErrorCode expected, OpenForRead query) {
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> query.answer(scene.store()));
+        assertThrows(RejectedException.class, () -> query.answer(fixture.store()));
     assertEquals(expected, refused.code());
   }
 
@@ -212,18 +217,18 @@ class OpenUnlinkedTest {
     unlink("f");
     unlink("g");
     assertEquals(0, purge());
-    assertEquals(2, scene.store().all(Detached.class).size());
+    assertEquals(2, fixture.store().all(DetachedInode.class).size());
 
     open.remove(other.id()); // which stands behind one that is held
     assertEquals(0, purge());
-    assertEquals(1, scene.store().all(Detached.class).size());
-    assertEquals(1, scene.store().all(Garbage.class).size());
+    assertEquals(1, fixture.store().all(DetachedInode.class).size());
+    assertEquals(1, fixture.store().all(Garbage.class).size());
     assertEquals(1, row(file).version() - 1);
 
     open.clear();
     assertEquals(0, purge());
     assertNothingLeft();
-    assertEquals(2, scene.store().all(Garbage.class).size());
+    assertEquals(2, fixture.store().all(Garbage.class).size());
   }
 
   @Test
@@ -231,17 +236,17 @@ class OpenUnlinkedTest {
     Inode file = file("f");
     Inode fresh = file("fresh");
     open.add(file.id());
-    scene.done(new Rename(scene.tick(), ALICE, at("fresh"), at("f"), Rename.Over.REPLACE));
+    fixture.done(new Rename(fixture.tick(), ALICE, at("fresh"), at("f"), Rename.Over.REPLACE));
 
-    assertEquals(fresh.id(), scene.stat("f").id());
+    assertEquals(fresh.id(), fixture.stat("f").id());
     write(file, 10);
     assertEquals(20, row(file).size());
-    assertEquals(10, scene.stat("f").size());
+    assertEquals(10, fixture.stat("f").size());
   }
 
   @Test
   void onceItsPurgeHasBegunNothingIsWrittenToIt() {
-    Inode file = scene.file(ALICE, "long", 0644);
+    Inode file = fixture.file(ALICE, "long", 0644);
     for (int i = 0; i < 2 * ROWS; i++) {
       write(file, 10L * i);
     }
@@ -251,12 +256,12 @@ class OpenUnlinkedTest {
     assertEquals(1, purge());
 
     open.add(file.id()); // by somebody who was away for too long
-    NewChunk late = scene.written(session, scene.chunks(ALICE, session, 1).get(0), 0, 10, 3);
-    scene.rejected(ErrorCode.STALE, scene.commit(ALICE, session, file, late));
-    scene.rejected(ErrorCode.STALE, new Truncate(scene.tick(), ALICE, number(file), 5));
+    NewChunk late = fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), 0, 10, 3);
+    fixture.rejected(ErrorCode.STALE, fixture.commit(ALICE, session, file, late));
+    fixture.rejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, number(file), 5));
     open.clear();
     while (purge() != 0) {
-      assertEquals(1, scene.store().all(Detached.class).size());
+      assertEquals(1, fixture.store().all(DetachedInode.class).size());
     }
     assertNothingLeft();
   }
@@ -267,19 +272,19 @@ class OpenUnlinkedTest {
     unlink("f");
 
     assertNothingLeft();
-    Garbage garbage = scene.store().all(Garbage.class).get(0);
-    assertEquals(scene.nowMillis() + 7_000, garbage.notBeforeMillis());
-    scene.rejected(ErrorCode.STALE, new Truncate(scene.tick(), ALICE, number(file), 5));
+    Garbage garbage = fixture.store().all(Garbage.class).get(0);
+    assertEquals(fixture.nowMillis() + 7_000, garbage.notBeforeMillis());
+    fixture.rejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, number(file), 5));
   }
 
   @Test
   void anOpenForWritingIsHeldFromItsVeryCommand() {
-    Inode made = scene.file(ALICE, "f", 0666);
+    Inode made = fixture.file(ALICE, "f", 0666);
     assertEquals(0L, opened.remove(made.id()));
 
-    long bobs = scene.session(BOB);
-    ChunkDemand demand = new ChunkDemand(bobs, 1, 1, List.of(), 0);
-    scene.done(new OpenForWrite(scene.tick(), BOB, at("f"), Scene.KEY, demand));
+    long bobs = fixture.session(BOB);
+    AllocationRequest demand = new AllocationRequest(bobs, 1, 1, List.of(), 0);
+    fixture.done(new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, demand));
 
     assertEquals(bobs, opened.get(made.id()));
   }

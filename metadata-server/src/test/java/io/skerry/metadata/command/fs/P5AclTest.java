@@ -13,7 +13,7 @@ import io.skerry.metadata.model.Acl.Entry;
 import io.skerry.metadata.model.Acl.Tag;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.query.ReadAcl;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class P5AclTest {
   private static final Caller CAROL = new Caller("user/carol", 1002, 1002, List.of(), false);
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private static List<Entry> list(int owner, int group, int other, Entry... more) {
     List<Entry> entries = new ArrayList<>(List.of(more));
@@ -41,23 +41,23 @@ class P5AclTest {
   }
 
   private void set(String path, List<Entry> entries) {
-    scene.done(new SetAcl(scene.tick(), ALICE, at(path), false, entries));
+    fixture.done(new SetAcl(fixture.tick(), ALICE, at(path), false, entries));
   }
 
   private void setDefault(String path, List<Entry> entries) {
-    scene.done(new SetAcl(scene.tick(), ALICE, at(path), true, entries));
+    fixture.done(new SetAcl(fixture.tick(), ALICE, at(path), true, entries));
   }
 
   private boolean may(Caller caller, String path, int bits) {
-    return Permissions.allow(scene.store(), caller, scene.stat(path), bits);
+    return Permissions.allow(fixture.store(), caller, fixture.stat(path), bits);
   }
 
   private void chmod(String path, int mode) {
     OptionalInt same = OptionalInt.empty();
     OptionalLong no = OptionalLong.empty();
-    scene.done(
+    fixture.done(
         new SetAttributes(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             at(path),
             new AttributeChange(OptionalInt.of(mode), same, same, no, no, false, false)));
@@ -65,13 +65,13 @@ class P5AclTest {
 
   @Test
   void aNamedUserHasTheNamedRightsWithinTheMask() throws RejectedException {
-    scene.file(ALICE, "f", 0600);
+    fixture.file(ALICE, "f", 0600);
     set("f", list(6, 0, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 6)));
 
     assertTrue(may(BOB, "f", Permissions.READ | Permissions.WRITE));
     assertFalse(may(BOB, "f", Permissions.EXECUTE));
     assertFalse(may(CAROL, "f", Permissions.READ));
-    assertEquals(0660, scene.stat("f").ownership().mode());
+    assertEquals(0660, fixture.stat("f").ownership().mode());
     chmod("f", 0640);
     assertFalse(may(BOB, "f", Permissions.WRITE), "chmod of the group bits sets the mask");
     assertEquals(
@@ -81,12 +81,12 @@ class P5AclTest {
             new Entry(Tag.OWNING_GROUP, 0, 0),
             new Entry(Tag.MASK, 0, 4),
             new Entry(Tag.OTHER, 0, 0)),
-        new ReadAcl(BOB, at("f")).answer(scene.store()).access());
+        new ReadAcl(BOB, at("f")).answer(fixture.store()).access());
   }
 
   @Test
   void ofSeveralGroupsOneThatGrantsIsEnoughAndOthersDoNotHelpMembers() {
-    scene.file(ALICE, "f", 0600);
+    fixture.file(ALICE, "f", 0600);
     set(
         "f",
         list(
@@ -106,48 +106,48 @@ class P5AclTest {
 
   @Test
   void newEntriesInheritTheDefaultListAndTheUmaskHasNoSay() {
-    scene.directory(ALICE, "d", 0777);
+    fixture.directory(ALICE, "d", 0777);
     setDefault("d", list(7, 5, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 7)));
-    scene.done(new MakeDirectory(scene.tick(), ALICE, at("d/sub"), new Mode(0777, 022)));
-    scene.done(
+    fixture.done(new MakeDirectory(fixture.tick(), ALICE, at("d/sub"), new Mode(0777, 022)));
+    fixture.done(
         new CreateFile(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             at("d/f"),
             new Mode(0664, 022),
-            new CreateFile.Empty(Scene.KEY, new ChunkDemand(0, 0, 0, List.of(), 0))));
-    scene.done(new MakeSymbolicLink(scene.tick(), ALICE, at("d/l"), "f"));
+            new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0))));
+    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("d/l"), "f"));
 
-    assertEquals(0770, scene.stat("d/sub").ownership().mode());
-    assertEquals(0660, scene.stat("d/f").ownership().mode());
+    assertEquals(0770, fixture.stat("d/sub").ownership().mode());
+    assertEquals(0660, fixture.stat("d/f").ownership().mode());
     assertTrue(may(BOB, "d/sub", 7));
     assertTrue(may(BOB, "d/f", 6));
     assertFalse(may(BOB, "d/f", Permissions.EXECUTE), "the creator did not ask for it");
-    InodeExtras sub = scene.stat("d/sub").extras();
-    assertEquals(scene.stat("d").extras().defaultAcl(), sub.defaultAcl());
-    assertEquals(0, scene.stat("d/l").extras().acl());
+    InodeExtras sub = fixture.stat("d/sub").extras();
+    assertEquals(fixture.stat("d").extras().defaultAcl(), sub.defaultAcl());
+    assertEquals(0, fixture.stat("d/l").extras().acl());
   }
 
   @Test
   void equalListsAreKeptOnceAndGoWithTheirLastUse() {
     for (String name : List.of("a", "b", "c")) {
-      scene.file(ALICE, name, 0600);
+      fixture.file(ALICE, name, 0600);
       set(name, list(6, 4, 0, new Entry(Tag.USER, 1001, 4), new Entry(Tag.MASK, 0, 4)));
     }
-    assertEquals(1, scene.store().all(Acl.class).size());
-    assertEquals(3, scene.store().all(Acl.class).getFirst().uses());
+    assertEquals(1, fixture.store().all(Acl.class).size());
+    assertEquals(3, fixture.store().all(Acl.class).getFirst().uses());
     set("a", List.of());
     set("b", list(6, 4, 0));
-    scene.done(new Unlink(scene.tick(), ALICE, at("c")));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("c")));
 
-    assertEquals(List.of(), scene.store().all(Acl.class));
-    assertEquals(0640, scene.stat("b").ownership().mode());
+    assertEquals(List.of(), fixture.store().all(Acl.class));
+    assertEquals(0640, fixture.stat("b").ownership().mode());
   }
 
   @Test
   void nonsenseAndStrangersAreRefused() {
-    scene.file(ALICE, "f", 0600);
-    scene.done(new MakeSymbolicLink(scene.tick(), ALICE, at("l"), "f"));
+    fixture.file(ALICE, "f", 0600);
+    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("l"), "f"));
     Entry bob = new Entry(Tag.USER, 1001, 4);
     Entry mask = new Entry(Tag.MASK, 0, 4);
 
@@ -157,11 +157,11 @@ class P5AclTest {
     refused(ErrorCode.INVALID_ARGUMENT, "f", false, list(9, 4, 0));
     refused(ErrorCode.PERMISSION_DENIED, "f", true, list(6, 4, 0));
     refused(ErrorCode.NOT_SUPPORTED, "l", false, list(6, 4, 0));
-    scene.rejected(
-        ErrorCode.NOT_PERMITTED, new SetAcl(scene.tick(), BOB, at("f"), false, list(7, 7, 7)));
+    fixture.rejected(
+        ErrorCode.NOT_PERMITTED, new SetAcl(fixture.tick(), BOB, at("f"), false, list(7, 7, 7)));
   }
 
   private void refused(ErrorCode code, String path, boolean byDefault, List<Entry> entries) {
-    scene.rejected(code, new SetAcl(scene.tick(), ALICE, at(path), byDefault, entries));
+    fixture.rejected(code, new SetAcl(fixture.tick(), ALICE, at(path), byDefault, entries));
   }
 }

@@ -13,7 +13,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
@@ -78,9 +78,9 @@ class P5LinuxComparisonTest {
           "below");
   private static final int SHARED_GROUP = 3000;
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
-  @TempDir Path folder;
+  @TempDir Path dir;
 
   /// One row of the table: a directory d of alice's for the shared group with a file f of the
   /// owner's, a file g of alice's, an empty directory s and a full one t, both of the owner's; and
@@ -141,7 +141,7 @@ class P5LinuxComparisonTest {
   }
 
   private String here(Case c) {
-    scene.directory(ADMIN, c.directory(), 0755);
+    fixture.directory(ADMIN, c.directory(), 0755);
     own(c, "d", ALICE, c.directoryMode(), true);
     own(c, "d/f", c.owner(), c.fileMode(), false);
     own(c, "d/g", ALICE, 0644, false);
@@ -149,7 +149,7 @@ class P5LinuxComparisonTest {
     own(c, "d/t", c.owner(), 0755, true);
     own(c, "d/t/x", c.owner(), 0644, false);
     own(c, "e", ALICE, 0777, true);
-    scene.done(set(ADMIN, c, "d", change(OptionalInt.of(c.directoryMode()), 1000, SHARED_GROUP)));
+    fixture.done(set(ADMIN, c, "d", change(OptionalInt.of(c.directoryMode()), 1000, SHARED_GROUP)));
     String error = run(c).map(ErrorCode::posix).orElse("0");
     return error + state(c, "d/f") + state(c, "d/n") + state(c, "d/s");
   }
@@ -157,19 +157,19 @@ class P5LinuxComparisonTest {
   private void own(Case c, String name, Caller owner, int mode, boolean directory) {
     String path = c.directory() + '/' + name;
     if (directory) {
-      scene.directory(ADMIN, path, 0700);
+      fixture.directory(ADMIN, path, 0700);
     } else {
-      scene.file(ADMIN, path, 0600);
+      fixture.file(ADMIN, path, 0600);
     }
-    scene.done(set(ADMIN, c, name, change(OptionalInt.of(mode), owner.uid(), owner.gid())));
+    fixture.done(set(ADMIN, c, name, change(OptionalInt.of(mode), owner.uid(), owner.gid())));
   }
 
   private String state(Case c, String name) {
     String path = c.directory() + '/' + name;
-    if (!scene.exists(path)) {
+    if (!fixture.exists(path)) {
       return " -";
     }
-    Inode inode = scene.stat(path);
+    Inode inode = fixture.stat(path);
     int mode = inode.ownership().mode();
     return String.format(
         " %o:%d:%d:%d", mode, inode.ownership().uid(), inode.ownership().gid(), inode.links());
@@ -187,7 +187,7 @@ class P5LinuxComparisonTest {
   }
 
   private SetAttributes set(Caller caller, Case c, String name, AttributeChange change) {
-    return new SetAttributes(scene.tick(), caller, at(c.directory() + '/' + name), change);
+    return new SetAttributes(fixture.tick(), caller, at(c.directory() + '/' + name), change);
   }
 
   private Optional<ErrorCode> run(Case c) {
@@ -195,14 +195,14 @@ class P5LinuxComparisonTest {
     FileTarget f = at(c.directory() + "/d/f");
     try {
       switch (c.operation()) {
-        case "read" -> new OpenForRead(who, f, 0, 1, 0).answer(scene.store());
-        case "stat" -> new Lookup(who, f).answer(scene.store());
-        case "below" -> new Lookup(who, at(c.directory() + "/d/f/x")).answer(scene.store());
+        case "read" -> new OpenForRead(who, f, 0, 1, 0).answer(fixture.store());
+        case "stat" -> new Lookup(who, f).answer(fixture.store());
+        case "below" -> new Lookup(who, at(c.directory() + "/d/f/x")).answer(fixture.store());
         case "list" ->
             new ListDirectory(who, at(c.directory() + "/d"), Optional.empty(), 10)
-                .answer(scene.store());
+                .answer(fixture.store());
         default -> {
-          Outcome outcome = scene.run(command(c, who, f));
+          Outcome outcome = fixture.run(command(c, who, f));
           return outcome instanceof Outcome.Rejected rejected
               ? Optional.of(rejected.code())
               : Optional.empty();
@@ -215,7 +215,7 @@ class P5LinuxComparisonTest {
   }
 
   private Command command(Case c, Caller who, FileTarget f) {
-    long now = scene.tick();
+    long now = fixture.tick();
     FileTarget free = at(c.directory() + "/d/n");
     return switch (c.operation()) {
       case "unlink" -> new Unlink(now, who, f);
@@ -228,7 +228,7 @@ class P5LinuxComparisonTest {
       case "above" -> rename(c, "d/t/x", "d/t");
       case "link" -> new MakeLink(now, who, f, free);
       case "linkDirectory" -> new MakeLink(now, who, at(c.directory() + "/d/s"), free);
-      case "create" -> scene.create(who, c.directory() + "/d/n", 06755, none());
+      case "create" -> fixture.create(who, c.directory() + "/d/n", 06755, none());
       case "mkdir" -> new MakeDirectory(now, who, free, Mode.of(0775));
       case "mkfifo" ->
           new MakeNode(now, who, free, io.skerry.proto.types.FileType.FIFO, Mode.of(02664), 0);
@@ -242,15 +242,15 @@ class P5LinuxComparisonTest {
 
   private Rename rename(Case c, String from, String to) {
     return new Rename(
-        scene.tick(),
+        fixture.tick(),
         c.actor(),
         at(c.directory() + '/' + from),
         at(c.directory() + '/' + to),
         Rename.Over.REPLACE);
   }
 
-  private static ChunkDemand none() {
-    return new ChunkDemand(0, 0, 0, List.of(), 0);
+  private static AllocationRequest none() {
+    return new AllocationRequest(0, 0, 0, List.of(), 0);
   }
 
   private SetAttributes attributes(Case c, Caller who) {
@@ -274,10 +274,10 @@ class P5LinuxComparisonTest {
 
   /// Runs the whole table in one perl process and answers a line for each case.
   private List<String> linux(List<Case> table) throws IOException, InterruptedException {
-    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Path script = folder.resolve("table.pl");
+    Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Path script = dir.resolve("table.pl");
     Files.writeString(script, SCRIPT);
-    Path rows = folder.resolve("rows");
+    Path rows = dir.resolve("rows");
     List<String> lines = new ArrayList<>();
     for (Case c : table) {
       lines.add(
@@ -291,9 +291,9 @@ class P5LinuxComparisonTest {
               c.operation()));
     }
     Files.write(rows, lines);
-    Path out = folder.resolve("out");
+    Path out = dir.resolve("out");
     Process perl =
-        new ProcessBuilder("perl", script.toString(), folder.toString(), rows.toString())
+        new ProcessBuilder("perl", script.toString(), dir.toString(), rows.toString())
             .redirectOutput(out.toFile())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();

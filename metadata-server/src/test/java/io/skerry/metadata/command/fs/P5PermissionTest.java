@@ -34,7 +34,7 @@ import org.junit.jupiter.api.function.Executable;
 public class P5PermissionTest {
   private static final OptionalInt SAME = OptionalInt.empty();
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private static AttributeChange mode(int mode) {
     return change(OptionalInt.of(mode), SAME, SAME);
@@ -46,7 +46,7 @@ public class P5PermissionTest {
   }
 
   private SetAttributes set(Caller caller, String path, AttributeChange change) {
-    return new SetAttributes(scene.tick(), caller, at(path), change);
+    return new SetAttributes(fixture.tick(), caller, at(path), change);
   }
 
   private static void assertRefused(ErrorCode code, Executable query) {
@@ -55,73 +55,74 @@ public class P5PermissionTest {
 
   @Test
   void theFirstClassThatFitsDecidesAlone() {
-    Inode file = scene.file(ALICE, "f", 0604);
+    Inode file = fixture.file(ALICE, "f", 0604);
 
-    assertFalse(Permissions.allow(scene.store(), ALICE, file, Permissions.EXECUTE));
+    assertFalse(Permissions.allow(fixture.store(), ALICE, file, Permissions.EXECUTE));
     Caller inGroup = new Caller("user/carol", 1002, 1000, List.of(), false);
     assertFalse(
-        Permissions.allow(scene.store(), inGroup, file, Permissions.READ),
+        Permissions.allow(fixture.store(), inGroup, file, Permissions.READ),
         "group bits win over others'");
-    assertTrue(Permissions.allow(scene.store(), BOB, file, Permissions.READ));
+    assertTrue(Permissions.allow(fixture.store(), BOB, file, Permissions.READ));
     assertTrue(
-        Permissions.allow(scene.store(), ADMIN, file, Permissions.WRITE | Permissions.EXECUTE));
+        Permissions.allow(fixture.store(), ADMIN, file, Permissions.WRITE | Permissions.EXECUTE));
   }
 
   @Test
   void nobodyReadsThroughAClosedDirectory() {
-    scene.directory(ALICE, "private", 0700);
-    Inode file = scene.file(ALICE, "private/f", 0666);
+    fixture.directory(ALICE, "private", 0700);
+    Inode file = fixture.file(ALICE, "private/f", 0666);
     FileTarget byNumber = new FileTarget(NAMESPACE, file.id(), List.of());
 
     assertRefused(
-        ErrorCode.PERMISSION_DENIED, () -> new Lookup(BOB, at("private/f")).answer(scene.store()));
+        ErrorCode.PERMISSION_DENIED,
+        () -> new Lookup(BOB, at("private/f")).answer(fixture.store()));
     assertRefused(
         ErrorCode.PERMISSION_DENIED,
-        () -> new OpenForRead(BOB, byNumber, 0, 10, 0).answer(scene.store()));
+        () -> new OpenForRead(BOB, byNumber, 0, 10, 0).answer(fixture.store()));
     assertRefused(
         ErrorCode.PERMISSION_DENIED,
-        () -> new ListDirectory(BOB, at("private"), Optional.empty(), 10).answer(scene.store()));
-    long session = scene.session(BOB);
-    scene.rejected(ErrorCode.PERMISSION_DENIED, scene.commit(BOB, session, file));
+        () -> new ListDirectory(BOB, at("private"), Optional.empty(), 10).answer(fixture.store()));
+    long session = fixture.session(BOB);
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, session, file));
   }
 
   @Test
   void aDirectoryNumberDoesNotLeadAroundAClosedParent() {
-    scene.directory(ALICE, "private", 0700);
-    Inode inner = scene.directory(ALICE, "private/open", 0777);
+    fixture.directory(ALICE, "private", 0700);
+    Inode inner = fixture.directory(ALICE, "private/open", 0777);
     FileTarget around = new FileTarget(NAMESPACE, inner.id(), at("x").names());
 
-    scene.rejected(
-        ErrorCode.PERMISSION_DENIED, new MakeDirectory(scene.tick(), BOB, around, Mode.of(0755)));
-    scene.done(new MakeDirectory(scene.tick(), ALICE, around, Mode.of(0755)));
+    fixture.rejected(
+        ErrorCode.PERMISSION_DENIED, new MakeDirectory(fixture.tick(), BOB, around, Mode.of(0755)));
+    fixture.done(new MakeDirectory(fixture.tick(), ALICE, around, Mode.of(0755)));
   }
 
   @Test
   void onlyTheOwnerChangesTheMode() {
-    scene.file(ALICE, "f", 0666);
+    fixture.file(ALICE, "f", 0666);
 
-    scene.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", mode(0600)));
-    scene.done(set(ADMIN, "f", mode(0600)));
-    assertEquals(0600, scene.stat("f").ownership().mode());
+    fixture.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", mode(0600)));
+    fixture.done(set(ADMIN, "f", mode(0600)));
+    assertEquals(0600, fixture.stat("f").ownership().mode());
   }
 
   @Test
   void ownersGiveFilesToTheirGroupsOnlyAndNobodyElsesHands() {
-    scene.file(ALICE, "f", 04755);
+    fixture.file(ALICE, "f", 04755);
 
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.NOT_PERMITTED, set(ALICE, "f", change(SAME, OptionalInt.of(1001), SAME)));
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.NOT_PERMITTED, set(ALICE, "f", change(SAME, SAME, OptionalInt.of(1001))));
-    scene.done(set(ALICE, "f", change(SAME, SAME, OptionalInt.of(3000))));
-    assertEquals(new Inode.Ownership(1000, 3000, 0755), scene.stat("f").ownership());
-    scene.done(set(ADMIN, "f", change(SAME, OptionalInt.of(1001), SAME)));
-    assertEquals(1001, scene.stat("f").ownership().uid());
+    fixture.done(set(ALICE, "f", change(SAME, SAME, OptionalInt.of(3000))));
+    assertEquals(new Inode.Ownership(1000, 3000, 0755), fixture.stat("f").ownership());
+    fixture.done(set(ADMIN, "f", change(SAME, OptionalInt.of(1001), SAME)));
+    assertEquals(1001, fixture.stat("f").ownership().uid());
   }
 
   @Test
   void timesAreTheOwnersButNowNeedsOnlyWritePermission() {
-    scene.file(ALICE, "f", 0666);
+    fixture.file(ALICE, "f", 0666);
     AttributeChange touch =
         new AttributeChange(
             SAME, SAME, SAME, OptionalLong.empty(), OptionalLong.empty(), true, true);
@@ -132,38 +133,38 @@ public class P5PermissionTest {
         new AttributeChange(
             SAME, SAME, SAME, OptionalLong.empty(), OptionalLong.empty(), false, true);
 
-    scene.done(set(BOB, "f", touch));
-    scene.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", half));
-    scene.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", backdate));
-    scene.done(set(ALICE, "f", backdate));
-    assertEquals(2, scene.stat("f").times().mtimeNanos());
-    scene.done(set(ALICE, "f", mode(0644)));
-    scene.rejected(ErrorCode.PERMISSION_DENIED, set(BOB, "f", touch));
+    fixture.done(set(BOB, "f", touch));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", half));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "f", backdate));
+    fixture.done(set(ALICE, "f", backdate));
+    assertEquals(2, fixture.stat("f").times().mtimeNanos());
+    fixture.done(set(ALICE, "f", mode(0644)));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, set(BOB, "f", touch));
   }
 
   @Test
   void setGroupIdDirectoriesPassTheirGroupOn() {
-    scene.directory(ALICE, "shared", 0777);
-    scene.done(set(ALICE, "shared", change(OptionalInt.of(02777), SAME, OptionalInt.of(3000))));
-    scene.directory(BOB, "shared/sub", 0755);
-    scene.file(BOB, "shared/f", 0644);
+    fixture.directory(ALICE, "shared", 0777);
+    fixture.done(set(ALICE, "shared", change(OptionalInt.of(02777), SAME, OptionalInt.of(3000))));
+    fixture.directory(BOB, "shared/sub", 0755);
+    fixture.file(BOB, "shared/f", 0644);
 
-    assertEquals(new Inode.Ownership(1001, 3000, 02755), scene.stat("shared/sub").ownership());
-    assertEquals(new Inode.Ownership(1001, 3000, 0644), scene.stat("shared/f").ownership());
+    assertEquals(new Inode.Ownership(1001, 3000, 02755), fixture.stat("shared/sub").ownership());
+    assertEquals(new Inode.Ownership(1001, 3000, 0644), fixture.stat("shared/f").ownership());
   }
 
   @Test
   void deletingATreeTakesRightsOnItsRoot() {
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "d/f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "d/f", 0644);
 
-    scene.rejected(ErrorCode.PERMISSION_DENIED, new DeleteTree(scene.tick(), BOB, at("d")));
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, new DeleteTree(fixture.tick(), BOB, at("d")));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
   }
 
   @Test
   void onlyAdministratorsChangeTheCluster() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new CreateUser(ALICE, "carol", 0, List.of()));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new CreateUserGroup(ALICE, "staff", 0));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new CreateUser(ALICE, "carol", 0, List.of()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new CreateUserGroup(ALICE, "staff", 0));
   }
 }

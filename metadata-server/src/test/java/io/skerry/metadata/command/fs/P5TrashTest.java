@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// P5: nobody gets out of the trash what he could not have taken out of its directory.
 class P5TrashTest {
-  private final Scene scene = new Scene();
-  private final TrashScene trash = new TrashScene(scene);
+  private final Scene fixture = new Scene();
+  private final TrashScene trash = new TrashScene(fixture);
 
   @BeforeEach
   void keepThings() {
@@ -26,70 +26,70 @@ class P5TrashTest {
 
   @Test
   void whoCouldNotRemoveItThenNeitherSeesNorRestoresItNow() {
-    scene.directory(ALICE, "private", 0700);
-    scene.directory(ALICE, "private/d", 0777);
-    scene.file(ALICE, "private/d/secret", 0644);
+    fixture.directory(ALICE, "private", 0700);
+    fixture.directory(ALICE, "private/d", 0777);
+    fixture.file(ALICE, "private/d/secret", 0644);
     long number = trash.remove(ALICE, "private/d/secret");
     trash.mode(ALICE, "private", 0777);
 
     assertEquals(List.of(), trash.listed(BOB, ""));
-    scene.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number));
+    fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number));
     assertEquals(0, trash.empty(BOB, number));
 
     assertEquals(List.of("/private/d/secret"), trash.listed(ALICE, ""));
     assertEquals(List.of("/private/d/secret"), trash.listed(ADMIN, ""));
-    scene.file(ALICE, "private/d/later", 0644);
+    fixture.file(ALICE, "private/d/later", 0644);
     long later = trash.remove(ALICE, "private/d/later");
     assertEquals(List.of("/private/d/later"), trash.listed(BOB, ""));
-    scene.done(trash.restore(BOB, later));
+    fixture.done(trash.restore(BOB, later));
   }
 
   @Test
   void aDirectoryThatIsMovedToOthersTakesNothingOfItsTrashWithIt() {
-    scene.directory(ALICE, "private", 0700);
-    scene.directory(ALICE, "private/d", 0777);
-    scene.file(ALICE, "private/d/secret", 0644);
+    fixture.directory(ALICE, "private", 0700);
+    fixture.directory(ALICE, "private/d", 0777);
+    fixture.file(ALICE, "private/d/secret", 0644);
     long number = trash.remove(ALICE, "private/d/secret");
-    scene.done(new Rename(scene.tick(), ALICE, at("private/d"), at("d"), Rename.Over.REPLACE));
+    fixture.done(new Rename(fixture.tick(), ALICE, at("private/d"), at("d"), Rename.Over.REPLACE));
 
     assertEquals(List.of(), trash.listed(BOB, ""));
-    scene.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number));
+    fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number));
     assertEquals(List.of("/d/secret"), trash.listed(ALICE, "/d"));
   }
 
   @Test
   void whoIsNoLongerLetInGetsNothingOut() {
-    scene.directory(ALICE, "shared", 0777);
-    scene.file(ALICE, "shared/f", 0644);
+    fixture.directory(ALICE, "shared", 0777);
+    fixture.file(ALICE, "shared/f", 0644);
     long number = trash.remove(BOB, "shared/f");
     trash.mode(ALICE, "shared", 0755);
 
-    scene.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number, "mine"));
+    fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number, "mine"));
     assertEquals(List.of(), trash.listed(BOB, ""));
   }
 
   @Test
   void aStickyDirectoryProtectsWhatWasInIt() {
-    scene.directory(ALICE, "tmp", 01777);
-    scene.directory(BOB, "tmp/b", 0755);
+    fixture.directory(ALICE, "tmp", 01777);
+    fixture.directory(BOB, "tmp/b", 0755);
     long number = trash.remove(BOB, "tmp/b");
     Caller carol = new Caller("user/carol", 1002, 1002, List.of(), false);
 
     assertEquals(List.of(), trash.listed(carol, ""));
-    scene.rejected(ErrorCode.NOT_FOUND, trash.restore(carol, number));
+    fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(carol, number));
     assertEquals(List.of("/tmp/b"), trash.listed(ALICE, ""), "the directory is hers");
   }
 
   @Test
   void whatLostItsDirectoryForGoodIsLeftToAdministrators() {
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "d/f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "d/f", 0644);
     long file = trash.remove(ALICE, "d/f");
     trash.empty(ALICE, trash.remove(ALICE, "d"));
 
     assertEquals(List.of(), trash.listed(ALICE, ""));
     assertEquals(List.of("f"), trash.listed(ADMIN, ""));
-    scene.rejected(ErrorCode.NOT_FOUND, trash.restore(ADMIN, file));
-    scene.done(trash.restore(ADMIN, file, "found"));
+    fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(ADMIN, file));
+    fixture.done(trash.restore(ADMIN, file, "found"));
   }
 }

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RenameTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   @BeforeEach
   void aFileAndTwoDirectories() {
-    scene.file(ALICE, "f", 0644);
-    scene.directory(ALICE, "d", 0755);
-    scene.directory(ALICE, "e", 0755);
-    scene.file(ALICE, "e/inside", 0644);
+    fixture.file(ALICE, "f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "e", 0755);
+    fixture.file(ALICE, "e/inside", 0644);
   }
 
   private Rename rename(String source, String target) {
@@ -36,7 +36,7 @@ class RenameTest {
 
   private Rename rename(Caller caller, String source, String target, boolean noReplace) {
     return new Rename(
-        scene.tick(),
+        fixture.tick(),
         caller,
         at(source),
         at(target),
@@ -45,90 +45,90 @@ class RenameTest {
 
   @Test
   void aFileTakesThePlaceOfAFile() {
-    Inode file = scene.stat("f");
-    scene.done(rename("f", "e/inside"));
+    Inode file = fixture.stat("f");
+    fixture.done(rename("f", "e/inside"));
 
-    assertFalse(scene.exists("f"));
-    assertEquals(file.id(), scene.stat("e/inside").id());
-    assertEquals(1, scene.stat("e").children());
+    assertFalse(fixture.exists("f"));
+    assertEquals(file.id(), fixture.stat("e/inside").id());
+    assertEquals(1, fixture.stat("e").children());
   }
 
   @Test
   void noReplaceKeepsWhatIsThere() {
-    scene.rejected(ErrorCode.ALREADY_EXISTS, rename(ALICE, "f", "e/inside", true));
+    fixture.rejected(ErrorCode.ALREADY_EXISTS, rename(ALICE, "f", "e/inside", true));
   }
 
   @Test
   void aDirectoryTakesThePlaceOfAnEmptyDirectoryOnly() {
-    scene.rejected(ErrorCode.DIRECTORY_NOT_EMPTY, rename("d", "e"));
-    scene.done(rename("e", "d"));
+    fixture.rejected(ErrorCode.DIRECTORY_NOT_EMPTY, rename("d", "e"));
+    fixture.done(rename("e", "d"));
 
-    assertTrue(scene.exists("d/inside"));
-    assertEquals(3, scene.stat("").links());
+    assertTrue(fixture.exists("d/inside"));
+    assertEquals(3, fixture.stat("").links());
   }
 
   @Test
   void fileAndDirectoryDoNotReplaceEachOther() {
-    scene.rejected(ErrorCode.IS_A_DIRECTORY, rename("f", "d"));
-    scene.rejected(ErrorCode.NOT_A_DIRECTORY, rename("d", "f"));
+    fixture.rejected(ErrorCode.IS_A_DIRECTORY, rename("f", "d"));
+    fixture.rejected(ErrorCode.NOT_A_DIRECTORY, rename("d", "f"));
   }
 
   @Test
   void renameIntoOwnSubtreeIsRejected() {
-    scene.directory(ALICE, "d/sub", 0755);
+    fixture.directory(ALICE, "d/sub", 0755);
 
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, rename("d", "d/sub/x"));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, rename("d", "d/x"));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, rename("d", "d/sub/x"));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, rename("d", "d/x"));
   }
 
   @Test
   void renameOntoItselfChangesNothing() {
-    Inode before = scene.stat("d");
-    scene.done(rename("d", "d"));
+    Inode before = fixture.stat("d");
+    fixture.done(rename("d", "d"));
 
-    assertEquals(before, scene.stat("d"));
+    assertEquals(before, fixture.stat("d"));
   }
 
   @Test
   void movedDirectoryKnowsItsNewParent() {
-    Inode target = scene.stat("d");
-    scene.done(rename("e", "d/e"));
+    Inode target = fixture.stat("d");
+    fixture.done(rename("e", "d/e"));
 
-    assertEquals(target.id().value(), scene.stat("d/e").parent());
-    assertEquals(3, scene.stat("d").links());
-    assertEquals(2, scene.stat("").children());
+    assertEquals(target.id().value(), fixture.stat("d/e").parent());
+    assertEquals(3, fixture.stat("d").links());
+    assertEquals(2, fixture.stat("").children());
   }
 
   @Test
   void theRootStays() {
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, rename("", "x"));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, rename("", "x"));
   }
 
   @Test
   void otherNamespacesAreOutOfReach() {
     FileTarget elsewhere = new FileTarget(2, InodeId.ROOT, List.of(new Name("f")));
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.CROSS_NAMESPACE,
-        new Rename(scene.tick(), ALICE, at("f"), elsewhere, Rename.Over.REPLACE));
+        new Rename(fixture.tick(), ALICE, at("f"), elsewhere, Rename.Over.REPLACE));
   }
 
   @Test
   void p5StickyDirectoryProtectsEntriesOfOthers() {
-    scene.directory(ADMIN, "tmp", 01777);
-    scene.file(ALICE, "tmp/a", 0666);
-    scene.file(BOB, "tmp/b", 0666);
+    fixture.directory(ADMIN, "tmp", 01777);
+    fixture.file(ALICE, "tmp/a", 0666);
+    fixture.file(BOB, "tmp/b", 0666);
 
-    scene.rejected(ErrorCode.NOT_PERMITTED, rename(BOB, "tmp/a", "tmp/mine", false));
-    scene.rejected(ErrorCode.NOT_PERMITTED, rename(BOB, "tmp/b", "tmp/a", false));
-    scene.done(rename(BOB, "tmp/b", "tmp/c", false));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, rename(BOB, "tmp/a", "tmp/mine", false));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, rename(BOB, "tmp/b", "tmp/a", false));
+    fixture.done(rename(BOB, "tmp/b", "tmp/c", false));
   }
 
   @Test
   void p5MovingADirectoryElsewhereTakesWritePermissionOnIt() {
-    scene.directory(ALICE, "open", 0777);
-    scene.directory(ALICE, "open/closed", 0755);
+    fixture.directory(ALICE, "open", 0777);
+    fixture.directory(ALICE, "open/closed", 0755);
 
-    scene.rejected(ErrorCode.PERMISSION_DENIED, rename(BOB, "open/closed", "stolen", false));
-    scene.done(rename(BOB, "open/closed", "open/renamed", false));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, rename(BOB, "open/closed", "stolen", false));
+    fixture.done(rename(BOB, "open/closed", "open/renamed", false));
   }
 }

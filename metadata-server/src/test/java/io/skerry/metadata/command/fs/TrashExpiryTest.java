@@ -26,17 +26,17 @@ class TrashExpiryTest {
   private static final long HOUR = 3_600_000_000_000L;
   private static final long YEAR = 365 * 24 * HOUR;
 
-  private final Scene scene = new Scene();
-  private final TrashScene trash = new TrashScene(scene);
+  private final Scene fixture = new Scene();
+  private final TrashScene trash = new TrashScene(fixture);
 
   @BeforeEach
   void keepForAnHour() {
     trash.keep(3_600);
-    scene.file(ALICE, "a", 0644);
+    fixture.file(ALICE, "a", 0644);
   }
 
   private long wanted() {
-    return scene
+    return fixture
         .store()
         .get(Counter.key(Counter.Kind.INODES_WANTED, NAMESPACE))
         .map(Counter::last)
@@ -44,17 +44,17 @@ class TrashExpiryTest {
   }
 
   private void refuse(String directory) {
-    MakeDirectory more = new MakeDirectory(scene.tick(), ALICE, at(directory), Mode.of(0755));
-    scene.submit(
-        new Submission(ALICE, Optional.of(new RequestKey(scene.session(ALICE), 1, 1)), more));
-    assertFalse(scene.exists(directory));
+    MakeDirectory more = new MakeDirectory(fixture.tick(), ALICE, at(directory), Mode.of(0755));
+    fixture.submit(
+        new Submission(ALICE, Optional.of(new RequestKey(fixture.session(ALICE), 1, 1)), more));
+    assertFalse(fixture.exists(directory));
   }
 
   @Test
   void whomADirectoryRefusesCostsNobodyHisTrash() {
-    scene.directory(ALICE, "q", 0755);
-    scene.done(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
-    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
+    fixture.directory(ALICE, "q", 0755);
+    fixture.done(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
+    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
     trash.remove(ALICE, "a");
     refuse("q/d");
     assertEquals(0, wanted());
@@ -62,16 +62,16 @@ class TrashExpiryTest {
 
   @Test
   void expiryByAgeDoesNotForgetWhoWantsRoom() {
-    scene.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
+    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
     trash.remove(ALICE, "a");
     refuse("d");
-    scene.done(new ExpireTrash(scene.tick(), NAMESPACE, 1, 500));
+    fixture.done(new ExpireTrash(fixture.tick(), NAMESPACE, 1, 500));
     assertEquals(1, wanted());
   }
 
   @Test
   void whatAClockDatedFarAheadGoesWithWhatWasRemovedAfterIt() {
-    long now = scene.tick();
+    long now = fixture.tick();
     for (int i = 0; i < 600; i++) {
       removeAt(now + YEAR, "ahead" + i);
     }
@@ -90,7 +90,7 @@ class TrashExpiryTest {
 
   @Test
   void aClockThatIsFarBehindEndsNothing() {
-    long now = scene.tick();
+    long now = fixture.tick();
     removeAt(now, "right");
     removeAt(now - YEAR, "behind");
 
@@ -99,15 +99,15 @@ class TrashExpiryTest {
   }
 
   private void removeAt(long nanos, String name) {
-    scene.file(ALICE, name, 0644);
-    scene.done(new DeleteTree(nanos, ALICE, at(name)));
+    fixture.file(ALICE, name, 0644);
+    fixture.done(new DeleteTree(nanos, ALICE, at(name)));
   }
 
   /// Newest first, when all steps are done that are due.
   private List<String> leftAt(long nanos) {
-    Namespace namespace = scene.store().get(Namespace.key(NAMESPACE)).orElseThrow();
+    Namespace namespace = fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow();
     for (int step = 0; step < 3; step++) {
-      ExpireTrash.due(scene.store(), namespace, nanos).ifPresent(scene::done);
+      ExpireTrash.due(fixture.store(), namespace, nanos).ifPresent(fixture::done);
     }
     return trash.listed(ADMIN, "");
   }

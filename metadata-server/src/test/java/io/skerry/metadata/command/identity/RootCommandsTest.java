@@ -20,7 +20,7 @@ import io.skerry.metadata.command.cluster.SetNodeState;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
-import io.skerry.metadata.fsck.Examination;
+import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Job;
@@ -62,7 +62,7 @@ class RootCommandsTest {
 
   @AfterEach
   void fsckFindsNothing() {
-    assertEquals(List.of(), Examination.ofRoot(root).step(Integer.MAX_VALUE));
+    assertEquals(List.of(), FsckScan.ofRoot(root).step(Integer.MAX_VALUE));
   }
 
   private static Bootstrap bootstrap(String cluster) {
@@ -170,7 +170,7 @@ class RootCommandsTest {
     assertEquals(2, root.all(AccessToken.class).size(), "the first one has ended");
     done(
         state -> {
-          for (int i = 0; i < CreateAccessToken.TOKENS_MAX - 2; i++) {
+          for (int i = 0; i < CreateAccessToken.MAX_TOKENS - 2; i++) {
             state.put(access(1000, 10 + i, 500, 900));
           }
           return Outcome.done();
@@ -197,7 +197,7 @@ class RootCommandsTest {
     rejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
     assertEquals(List.of(new RevokedToken(5, first.id())), root.all(RevokedToken.class));
 
-    long later = AccessTokens.CERTIFICATE_LIFE_MAX.multipliedBy(2).toMillis();
+    long later = AccessTokens.MAX_CERTIFICATE_LIFE.multipliedBy(2).toMillis();
     done(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
     assertEquals(List.of(new RevokedToken(later, second.id())), root.all(RevokedToken.class));
   }
@@ -206,7 +206,7 @@ class RootCommandsTest {
   void onlyAnAdministratorSaysForWhomAUserActsAndNeverForTheFirstOne() {
     done(new CreateUser(ADMIN, "gateway", 0, List.of()));
     List<IdRange> some = List.of(new IdRange(1000, 1999), new IdRange(65_534, 65_534));
-    done(new SetActing(ADMIN, "gateway", some));
+    done(new SetImpersonation(ADMIN, "gateway", some));
     User gateway = root.get(User.key("gateway")).orElseThrow();
     assertTrue(gateway.mayActFor(1999));
     assertFalse(gateway.mayActFor(2000));
@@ -214,10 +214,10 @@ class RootCommandsTest {
     assertEquals(some, root.get(User.key("gateway")).orElseThrow().actsFor());
 
     List<IdRange> all = List.of(new IdRange(0, Integer.MAX_VALUE));
-    rejected(ErrorCode.INVALID_ARGUMENT, new SetActing(ADMIN, "gateway", all));
-    rejected(ErrorCode.NOT_FOUND, new SetActing(ADMIN, "nobody", some));
-    rejected(ErrorCode.NOT_PERMITTED, new SetActing(Scene.ALICE, "gateway", some));
-    done(new SetActing(ADMIN, "gateway", List.of()));
+    rejected(ErrorCode.INVALID_ARGUMENT, new SetImpersonation(ADMIN, "gateway", all));
+    rejected(ErrorCode.NOT_FOUND, new SetImpersonation(ADMIN, "nobody", some));
+    rejected(ErrorCode.NOT_PERMITTED, new SetImpersonation(Scene.ALICE, "gateway", some));
+    done(new SetImpersonation(ADMIN, "gateway", List.of()));
     assertFalse(root.get(User.key("gateway")).orElseThrow().mayActFor(1000));
   }
 
@@ -228,7 +228,7 @@ class RootCommandsTest {
     done(new CreateUser(ADMIN, "carol", 2000, List.of("staff")));
     done(new RevokeUser(70_000, ADMIN, "carol"));
     List<IdRange> some = List.of(new IdRange(1000, 1999));
-    done(new SetActing(ADMIN, "carol", some));
+    done(new SetImpersonation(ADMIN, "carol", some));
 
     done(new SetUserGroups(ADMIN, "carol", List.of("video", "video")));
     rejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "carol", List.of("staff", "other")));

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.policy;
 
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Namespace.CodingRule;
-import io.skerry.metadata.rules.cluster.Electorate;
+import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class NamespaceUpdates {
         caller,
         List.of(names.split(",", -1)),
         update.build(),
-        new Electorate(List.of(), List.of()));
+        new VoterLiveness(List.of(), List.of()));
   }
 
   public static UpdateNamespace quota(Caller caller, String name, Namespace.Quota quota) {

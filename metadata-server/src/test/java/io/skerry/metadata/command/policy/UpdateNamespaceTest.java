@@ -8,9 +8,9 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Namespace.CodingRule;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -37,9 +37,9 @@ class UpdateNamespaceTest {
 
   @Test
   void sitesAreValidatedAgainstTheNewErasureCoding() throws RejectedException {
-    Optional<CodingRule> rule = Optional.of(new CodingRule(new Coding(2, 1), 60));
-    state.put(demo().withSites(SiteCopies.parse("a=2"), 2).withCoding(rule));
-    SiteCopies both = SiteCopies.parse("a=1,b=1");
+    Optional<CodingRule> rule = Optional.of(new CodingRule(new ErasureScheme(2, 1), 60));
+    state.put(demo().withSites(SiteReplicas.parse("a=2"), 2).withCoding(rule));
+    SiteReplicas both = SiteReplicas.parse("a=1,b=1");
     assertThrows(RejectedException.class, () -> update(NamespaceUpdate.builder().sites(both)));
     update(NamespaceUpdate.builder().sites(both).replicas(2).disableErasureCoding());
     assertEquals(both, demo().policy().sites());
@@ -47,13 +47,13 @@ class UpdateNamespaceTest {
 
   @Test
   void aSiteConstraintCanBeRepeatedButNotRemoved() throws RejectedException {
-    Namespace constrained = demo().withSites(SiteCopies.parse("a=2"), 2);
+    Namespace constrained = demo().withSites(SiteReplicas.parse("a=2"), 2);
     state.put(constrained);
     update(NamespaceUpdate.builder().sites(constrained.policy().sites()).replicas(2));
     assertEquals(constrained, demo());
     assertThrows(
         RejectedException.class,
-        () -> update(NamespaceUpdate.builder().sites(SiteCopies.ANYWHERE)));
+        () -> update(NamespaceUpdate.builder().sites(SiteReplicas.ANYWHERE)));
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class RaiseReplicasTest {
   }
 
   private List<Integer> groupSizes() {
-    return state.scan(PlacementGroup.all(), 100).stream().map(PlacementGroup::copies).toList();
+    return state.scan(PlacementGroup.all(), 100).stream().map(PlacementGroup::replicas).toList();
   }
 
   private void raise(int replicas, int quorum, String... names) throws RejectedException {
@@ -52,11 +52,11 @@ class RaiseReplicasTest {
   void everyGroupThatMayHoldItsChunksGrows() throws RejectedException {
     state.put(new PlacementGroup(4, 1, List.of(1, 2)));
     state.put(new PlacementGroup(5, 1, List.of(1)).in(5));
-    state.put(new PlacementGroup(6, 1, List.of(2)).at(SiteCopies.parse("a=1")));
+    state.put(new PlacementGroup(6, 1, List.of(2)).at(SiteReplicas.parse("a=1")));
     raise(3, 0, "demo");
     assertEquals(List.of(3, 3, 3, 3, 1, 1), groupSizes());
-    assertEquals(3, demo().policy().copies());
-    assertEquals(2, demo().policy().minCopies());
+    assertEquals(3, demo().policy().replicas());
+    assertEquals(2, demo().policy().minReplicas());
   }
 
   @Test
@@ -79,7 +79,7 @@ class RaiseReplicasTest {
                 .decide(state));
     raise(2, 0, "demo");
     assertRefused("cannot be lowered", () -> raise(1, 0, "demo"));
-    state.put(demo().withSites(SiteCopies.parse("a=2"), 2));
+    state.put(demo().withSites(SiteReplicas.parse("a=2"), 2));
     assertRefused("site constraint", () -> raise(3, 0, "demo"));
   }
 

@@ -63,7 +63,7 @@ class DelegationSimulationTest {
   private static final class World {
     private final SplittableRandom random;
     private final VirtualTime time;
-    private final Scene scene = new Scene();
+    private final Scene fixture = new Scene();
     private final List<SimulatedClient> clients = new ArrayList<>();
     private SimulatedLeader leader;
     private long term = 1;
@@ -74,12 +74,12 @@ class DelegationSimulationTest {
       random = new SplittableRandom(seed);
       time = new VirtualTime(random.split());
       for (String directory : List.of("d0", "d1", "d2", "d0/a", "d1/b")) {
-        scene.done(new MakeDirectory(scene.tick(), ADMIN, at(directory), Mode.of(0755)));
+        fixture.done(new MakeDirectory(fixture.tick(), ADMIN, at(directory), Mode.of(0755)));
       }
-      leader = new SimulatedLeader(time, random.split(), scene.store(), term, false);
+      leader = new SimulatedLeader(time, random.split(), fixture.store(), term, false);
       for (int i = 0; i < CLIENTS; i++) {
         clients.add(
-            new SimulatedClient(time, random.split(), scene.store(), 100 + i, () -> leader));
+            new SimulatedClient(time, random.split(), fixture.store(), 100 + i, () -> leader));
       }
     }
 
@@ -129,7 +129,7 @@ class DelegationSimulationTest {
     }
 
     private Command command() {
-      long now = scene.tick();
+      long now = fixture.tick();
       return switch (random.nextInt(5)) {
         case 0 -> new MakeDirectory(now, ADMIN, at(path()), Mode.of(0755));
         case 1 -> new RemoveDirectory(now, ADMIN, at(path()));
@@ -176,7 +176,7 @@ class DelegationSimulationTest {
           () -> {
             count();
             leader.depose();
-            leader = new SimulatedLeader(time, random.split(), scene.store(), ++term, true);
+            leader = new SimulatedLeader(time, random.split(), fixture.store(), ++term, true);
             leaders();
           });
     }

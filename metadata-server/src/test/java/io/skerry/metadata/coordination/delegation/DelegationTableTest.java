@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.Batch;
-import io.skerry.metadata.command.batch.ForeseenName;
+import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.RemoveDirectory;
@@ -21,7 +21,7 @@ import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.InodeId;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class DelegationTableTest {
   private static final String ADMIN_NAME = ADMIN.principal();
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
   private final DelegationTable table =
       new DelegationTable(() -> now, Runnable::run, Long.MAX_VALUE);
@@ -47,7 +47,7 @@ class DelegationTableTest {
   private final Told bob = new Told();
 
   /// What a client is told.
-  private static final class Told implements Holder {
+  private static final class Told implements RecallChannel {
     private final List<Long> recalls = new ArrayList<>();
     private List<Long> inodes = List.of();
     private boolean over;
@@ -67,7 +67,7 @@ class DelegationTableTest {
   /// A command that was tried: whether it was done, or what became of it.
   private static final class Tried {
     private boolean done;
-    private Optional<Wait> wait = Optional.empty();
+    private Optional<RecallWait> wait = Optional.empty();
     private boolean resumed;
   }
 
@@ -80,7 +80,7 @@ class DelegationTableTest {
   }
 
   private void make(String path) {
-    scene.done(new MakeDirectory(scene.tick(), ADMIN, at(path), Mode.of(0755)));
+    fixture.done(new MakeDirectory(fixture.tick(), ADMIN, at(path), Mode.of(0755)));
   }
 
   private void pass(Duration duration) {
@@ -88,7 +88,8 @@ class DelegationTableTest {
   }
 
   private long begin(long session, Told told) {
-    long lease = table.begin(new Client(Scene.NAMESPACE, session, ADMIN_NAME, told)).orElseThrow();
+    long lease =
+        table.begin(new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, told)).orElseThrow();
     pass(Duration.ofMillis(1));
     return lease;
   }
@@ -99,8 +100,8 @@ class DelegationTableTest {
     return table.grant(lease, ADMIN_NAME, seen(path), before);
   }
 
-  private Set<Subject> seen(String path) {
-    ReadSet rows = new ReadSet(scene.store());
+  private Set<DelegationKey> seen(String path) {
+    ReadSet rows = new ReadSet(fixture.store());
     try {
       assertTrue(new Lookup(ADMIN, at(path)).answer(rows).links() > 0);
     } catch (RejectedException e) {
@@ -113,17 +114,17 @@ class DelegationTableTest {
     return run(command, Optional.empty());
   }
 
-  private Tried run(Command command, Optional<ForeseenName> foreseen) {
+  private Tried run(Command command, Optional<SelfInvalidatedName> foreseen) {
     Tried tried = new Tried();
-    Flight flight = table.flight();
+    InFlightBatch flight = table.flight();
     flight.next(foreseen);
-    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     tried.done = batch.tryExecute(submission).isPresent();
     if (tried.done) {
-      scene.store().commit(scene.store().appliedIndex() + 1, batch.changes());
+      fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
     } else {
-      Wait wait = flight.blocked();
+      RecallWait wait = flight.blocked();
       tried.wait = Optional.of(wait);
       table.park(wait, () -> tried.resumed = true);
     }
@@ -132,15 +133,15 @@ class DelegationTableTest {
   }
 
   private Command mkdir(String path) {
-    return new MakeDirectory(scene.tick(), ADMIN, at(path), Mode.of(0755));
+    return new MakeDirectory(fixture.tick(), ADMIN, at(path), Mode.of(0755));
   }
 
   @Test
   void aNameDoesNotGoWithoutTouchingWhatItNames() throws RejectedException {
-    long named = new Lookup(ADMIN, at("d")).answer(scene.store()).id().value();
-    Overlay changed = new Overlay(scene.store());
+    long named = new Lookup(ADMIN, at("d")).answer(fixture.store()).id().value();
+    Overlay changed = new Overlay(fixture.store());
     changed.delete(Dentry.key(Scene.NAMESPACE, InodeId.ROOT, new Name("d")));
-    assertTrue(Subject.touched(changed).contains(new Subject(Scene.NAMESPACE, named)));
+    assertTrue(DelegationKey.touched(changed).contains(new DelegationKey(Scene.NAMESPACE, named)));
   }
 
   @Test
@@ -152,8 +153,8 @@ class DelegationTableTest {
     assertTrue(other.done, "nobody holds e");
     Tried tried = run(mkdir("d/x"));
     assertFalse(tried.done);
-    assertFalse(scene.exists("d/x"));
-    assertEquals(List.of(scene.stat("d").id().value()), alice.inodes);
+    assertFalse(fixture.exists("d/x"));
+    assertEquals(List.of(fixture.stat("d").id().value()), alice.inodes);
     assertFalse(tried.resumed);
     assertTrue(look(lease, "d/y").isEmpty(), "nothing is granted while somebody waits for it");
 
@@ -201,13 +202,13 @@ class DelegationTableTest {
   void whatIsBeingChangedOrWasJustNowIsNotGranted() {
     long lease = begin(1, alice);
     long before = now;
-    Set<Subject> seen = seen("d/x");
+    Set<DelegationKey> seen = seen("d/x");
     pass(Duration.ofMillis(1));
-    Flight flight = table.flight();
-    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    InFlightBatch flight = table.flight();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it is in flight");
-    scene.store().commit(scene.store().appliedIndex() + 1, batch.changes());
+    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
     flight.over();
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
     assertTrue(look(lease, "d/x").isEmpty(), "it is not at rest");
@@ -223,15 +224,15 @@ class DelegationTableTest {
 
   @Test
   void aBatchFromBeforeTheFirstLeaseCounts() {
-    Set<Subject> seen = seen("d/x");
-    Flight flight = table.flight();
-    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    Set<DelegationKey> seen = seen("d/x");
+    InFlightBatch flight = table.flight();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
     long lease = begin(1, alice);
     long before = now;
     pass(Duration.ofMillis(1));
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "d is changing");
-    scene.store().commit(scene.store().appliedIndex() + 1, batch.changes());
+    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
     flight.over();
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
     pass(Duration.ofMillis(1));
@@ -262,12 +263,12 @@ class DelegationTableTest {
     assertTrue(tried.resumed, "others decide");
     assertTrue(alice.over);
     assertTrue(look(lease, "e").isEmpty());
-    assertTrue(table.begin(new Client(Scene.NAMESPACE, 1, ADMIN_NAME, alice)).isEmpty());
+    assertTrue(table.begin(new DelegationClient(Scene.NAMESPACE, 1, ADMIN_NAME, alice)).isEmpty());
   }
 
   @Test
   void aSessionEndsAfterItsLease() {
-    long session = scene.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
+    long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
     long lease = begin(session, alice);
     Tried tried = run(new EndSession(ADMIN, session, 0));
     assertFalse(tried.done);
@@ -280,12 +281,12 @@ class DelegationTableTest {
 
   @Test
   void aSessionThatIsBeingRemovedGetsNoLease() {
-    long session = scene.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
-    Flight flight = table.flight();
-    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
+    InFlightBatch flight = table.flight();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     Command end = new EndSession(ADMIN, session, 0);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), end)).isPresent());
-    Client late = new Client(Scene.NAMESPACE, session, ADMIN_NAME, alice);
+    DelegationClient late = new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, alice);
     assertTrue(table.begin(late).isEmpty());
     flight.over();
     assertTrue(table.begin(late).isPresent(), "it was not removed after all");
@@ -296,7 +297,7 @@ class DelegationTableTest {
     long lease = begin(1, alice);
     long first = look(lease, "d").orElseThrow();
     long again = look(lease, "d").orElseThrow();
-    List<Long> inodes = seen("d").stream().map(Subject::mark).toList();
+    List<Long> inodes = seen("d").stream().map(DelegationKey::mark).toList();
     table.returned(lease, first, inodes);
     assertEquals(inodes.size(), table.counts().held());
     table.returned(lease, again, inodes);
@@ -307,7 +308,7 @@ class DelegationTableTest {
   @Test
   void aListingHangsOnItsEntries() {
     make("d/x");
-    ReadSet rows = new ReadSet(scene.store());
+    ReadSet rows = new ReadSet(fixture.store());
     FileTarget target = at("d");
     try {
       assertEquals(
@@ -316,7 +317,8 @@ class DelegationTableTest {
       throw new AssertionError(e);
     }
     assertTrue(
-        rows.subjects().contains(new Subject(Scene.NAMESPACE, scene.stat("d/x").id().value())));
+        rows.subjects()
+            .contains(new DelegationKey(Scene.NAMESPACE, fixture.stat("d/x").id().value())));
   }
 
   @Test
@@ -326,23 +328,23 @@ class DelegationTableTest {
     pass(Duration.ofMillis(1));
     assertTrue(table.grant(lease, "user/mallory", seen("d"), before).isEmpty());
     assertTrue(table.grant(lease + 1, ADMIN_NAME, seen("d"), before).isEmpty());
-    Subject elsewhere = new Subject(2, 1);
+    DelegationKey elsewhere = new DelegationKey(2, 1);
     assertTrue(table.grant(lease, ADMIN_NAME, Set.of(elsewhere), before).isEmpty());
   }
 
   /// Grants all names of "d", and answers what the holder says before it makes "new" there.
-  private ForeseenName knowNames(long lease) {
-    ReadSet rows = new ReadSet(scene.store());
+  private SelfInvalidatedName knowNames(long lease) {
+    ReadSet rows = new ReadSet(fixture.store());
     InodeId directory = new Lookup(ADMIN, at("d/free")).siblings(rows).orElseThrow().directory();
     assertTrue(table.grant(lease, ADMIN_NAME, rows.subjectsOfSiblings(directory), now).isPresent());
-    return new ForeseenName(lease, directory, new Name("new"));
+    return new SelfInvalidatedName(lease, directory, new Name("new"));
   }
 
   @Test
   void whoKnowsAllNamesIsAskedForEveryNewOneButWhatHeHasForeseen() {
-    Optional<ForeseenName> own = Optional.of(knowNames(begin(1, alice)));
+    Optional<SelfInvalidatedName> own = Optional.of(knowNames(begin(1, alice)));
     assertTrue(run(mkdir("d/new"), own).done);
-    assertTrue(run(new RemoveDirectory(scene.tick(), ADMIN, at("d/new"))).done);
+    assertTrue(run(new RemoveDirectory(fixture.tick(), ADMIN, at("d/new"))).done);
     assertFalse(run(mkdir("d/other"), own).done);
     assertFalse(run(mkdir("d/new")).done);
   }
@@ -350,7 +352,7 @@ class DelegationTableTest {
   @Test
   void whatOneHasForeseenTheOtherHasNot() {
     knowNames(begin(2, bob));
-    Optional<ForeseenName> own = Optional.of(knowNames(begin(1, alice)));
+    Optional<SelfInvalidatedName> own = Optional.of(knowNames(begin(1, alice)));
     assertFalse(run(mkdir("d/new"), own).done);
     assertEquals(List.of(0, 1), List.of(alice.recalls.size(), bob.recalls.size()));
   }
@@ -363,7 +365,8 @@ class DelegationTableTest {
     table.givenBack(lease, alice.recalls.getFirst());
     assertTrue(waiting.resumed);
     pass(Duration.ofMillis(1));
-    Set<Subject> names = Set.of(new Subject(Scene.NAMESPACE, directory.value()).asSiblings());
+    Set<DelegationKey> names =
+        Set.of(new DelegationKey(Scene.NAMESPACE, directory.value()).asSiblings());
     assertTrue(table.grant(lease, ADMIN_NAME, names, now).isEmpty());
     assertTrue(run(mkdir("d/other")).done);
     pass(Duration.ofMillis(1));
@@ -372,9 +375,9 @@ class DelegationTableTest {
 
   @Test
   void whatIsInFlightStaysSoWhenHandingOverFails() {
-    Flight flight = table.flight();
-    Command command = new MakeDirectory(scene.tick(), ADMIN, at("d/x"), Mode.of(0755));
-    Batch batch = new Batch(scene.store(), Holds.NONE, Optional.empty(), flight);
+    InFlightBatch flight = table.flight();
+    Command command = new MakeDirectory(fixture.tick(), ADMIN, at("d/x"), Mode.of(0755));
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), command)).isPresent());
     table.cease();
     table.lead(3, Duration.ZERO);

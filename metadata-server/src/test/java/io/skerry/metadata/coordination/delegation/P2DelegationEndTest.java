@@ -10,13 +10,13 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.state.Holds;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.RejectedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,16 +31,17 @@ import org.junit.jupiter.api.Test;
 class P2DelegationEndTest {
   private static final long HEAP_BYTES = 1 << 20;
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
   private final DelegationTable table = new DelegationTable(() -> now, Runnable::run, HEAP_BYTES);
-  private final long session = scene.done(new OpenSession(ADMIN, 0, true)).ids().getFirst();
+  private final long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().getFirst();
   private final Told told = new Told();
-  private final Client client = new Client(Scene.NAMESPACE, session, ADMIN.principal(), told);
-  private final Flight flight;
+  private final DelegationClient client =
+      new DelegationClient(Scene.NAMESPACE, session, ADMIN.principal(), told);
+  private final InFlightBatch flight;
   private final long lease;
 
-  private static final class Told implements Holder {
+  private static final class Told implements RecallChannel {
     private final List<Long> recalls = new ArrayList<>();
 
     @Override
@@ -53,38 +54,38 @@ class P2DelegationEndTest {
   }
 
   P2DelegationEndTest() throws RejectedException {
-    scene.file(ADMIN, "f", 0644);
+    fixture.file(ADMIN, "f", 0644);
     table.lead(3, Duration.ZERO);
     flight = table.flight();
     lease = table.begin(client).orElseThrow();
     now++;
-    ReadSet rows = new ReadSet(scene.store());
+    ReadSet rows = new ReadSet(fixture.store());
     new OpenForRead(ADMIN, at("f"), 0, 1, 0).answer(rows);
     assertTrue(granted(rows.subjects()));
   }
 
-  private boolean granted(Set<Subject> subjects) {
+  private boolean granted(Set<DelegationKey> subjects) {
     return table.grant(lease, ADMIN.principal(), subjects, now).isPresent();
   }
 
-  private boolean admitted(Flight with, Command command) {
-    return new Batch(scene.store(), Holds.NONE, Optional.empty(), with)
+  private boolean admitted(InFlightBatch with, Command command) {
+    return new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), with)
         .tryExecute(new Submission(ADMIN, Optional.empty(), command))
         .isPresent();
   }
 
   private boolean mayRemove() {
-    return admitted(flight, new Unlink(scene.tick(), ADMIN, at("f")));
+    return admitted(flight, new Unlink(fixture.tick(), ADMIN, at("f")));
   }
 
   @Test
   void aNamespaceIsErasedOnlyWhenNobodyOpensItsFilesFromMemory() {
     assertTrue(admitted(flight, Scene.adoption(2)), "the namespace stays as it is");
-    AdoptRoot map = Scene.adoption(1);
-    Namespace before = scene.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+    ImportClusterMap map = Scene.adoption(1);
+    Namespace before = fixture.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
     List<Namespace> erased = List.of(before.withKey(new byte[0], before.keyVersion()));
     Command adoption =
-        new AdoptRoot(0, map.group(), map.cluster(), 0, List.of(), List.of(), erased);
+        new ImportClusterMap(0, map.group(), map.cluster(), 0, List.of(), List.of(), erased);
 
     assertFalse(admitted(flight, adoption));
     table.park(flight.blocked(), () -> {});
@@ -137,7 +138,7 @@ class P2DelegationEndTest {
   void whatIsGrantedTakesASmallPartOfTheHeap() {
     long more =
         LongStream.range(100, 10_000)
-            .filter(inode -> granted(Set.of(new Subject(Scene.NAMESPACE, inode))))
+            .filter(inode -> granted(Set.of(new DelegationKey(Scene.NAMESPACE, inode))))
             .count();
     assertTrue(more > 100 && more < 1_000, () -> more + " grants");
   }

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 /// P2: whatever is swept away, nothing is granted that has changed since it was read.
 final class RecentChangesTest {
   private static final long REST = 1_000_000_000;
-  private static final Subject FILE = new Subject(1, 5);
-  private static final Subject OTHER = new Subject(1, 6);
+  private static final DelegationKey FILE = new DelegationKey(1, 5);
+  private static final DelegationKey OTHER = new DelegationKey(1, 6);
 
   private final long start = Long.MAX_VALUE - Duration.ofNanos(5).toNanos(); // it overflows soon
   private final RecentChanges changes = new RecentChanges(REST, start);
 
-  private boolean atRest(Subject subject, long read, long now) {
+  private boolean atRest(DelegationKey subject, long read, long now) {
     return changes.atRest(Set.of(subject), start + read, start + now);
   }
 
@@ -35,7 +35,7 @@ final class RecentChangesTest {
 
   @Test
   void aReadThatAChangeHasOvertakenGetsNothingBeforeASweepOrAfter() {
-    Subject names = FILE.asSiblings(); // they need no rest
+    DelegationKey names = FILE.asSiblings(); // they need no rest
     changes.begins(names).ends(start + REST);
     changes.sweep(start + 2 * REST - 1);
     assertFalse(atRest(names, REST, 2 * REST - 1));
@@ -48,13 +48,13 @@ final class RecentChangesTest {
   @Test
   void whenTooMuchIsKnownEarlierReadsGetNothingAndFlightsStay() {
     changes.begins(FILE);
-    for (int i = 0; i < RecentChanges.INODES_MAX; i++) {
-      changes.begins(new Subject(2, i)).ends(start + 2);
+    for (int i = 0; i < RecentChanges.MAX_INODES; i++) {
+      changes.begins(new DelegationKey(2, i)).ends(start + 2);
     }
     changes.sweep(start + 3);
 
-    assertFalse(atRest(new Subject(2, 0), 1, 4));
-    assertTrue(atRest(new Subject(2, 0), 4, 4), "it is forgotten");
+    assertFalse(atRest(new DelegationKey(2, 0), 1, 4));
+    assertTrue(atRest(new DelegationKey(2, 0), 4, 4), "it is forgotten");
     assertFalse(atRest(FILE, 4, 4));
   }
 

@@ -155,7 +155,7 @@ final class SimulatedClient {
   }
 
   /// One stream; messages arrive in their order.
-  private final class Line implements Holder {
+  private final class Line implements RecallChannel {
     private final SimulatedLeader server;
     private final long begunNanos = time.nanos();
     private boolean broken;
@@ -196,7 +196,8 @@ final class SimulatedClient {
               down(() -> lost(this));
               return;
             }
-            Client client = new Client(Scene.NAMESPACE, session, Scene.ADMIN.principal(), this);
+            DelegationClient client =
+                new DelegationClient(Scene.NAMESPACE, session, Scene.ADMIN.principal(), this);
             OptionalLong begun = server.table().begin(client);
             begun.ifPresent(it -> number = it);
             down(() -> begun.ifPresentOrElse(this::begun, () -> lost(this)));

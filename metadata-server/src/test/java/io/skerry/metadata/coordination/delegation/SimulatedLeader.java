@@ -7,8 +7,8 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
-import io.skerry.metadata.state.Holds;
 import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 /// leads it goes on answering what it has read before, as a paused server does.
 final class SimulatedLeader {
   private static final String PRINCIPAL = Scene.ADMIN.principal();
-  private static final int BATCH_MAX = 3;
+  private static final int MAX_BATCH = 3;
 
   private final VirtualTime time;
   private final SplittableRandom random;
@@ -102,17 +102,17 @@ final class SimulatedLeader {
           OptionalLong whole = table.grant(lease, PRINCIPAL, rows.subjects(), before);
           Reply reply = new Reply(seen, whole, marks(rows.subjects()), false);
           if (whole.isEmpty() && seen.inode().isPresent()) {
-            Set<Subject> place = rows.subjectsOfPlace(new InodeId(seen.inode().get()));
+            Set<DelegationKey> place = rows.subjectsOfPlace(new InodeId(seen.inode().get()));
             OptionalLong grant = table.grant(lease, PRINCIPAL, place, before);
             reply = new Reply(seen.place(), grant, marks(place), true);
           }
-          Reply answer = reply;
-          time.within(20, () -> client.accept(answer));
+          Reply response = reply;
+          time.within(20, () -> client.accept(response));
         });
   }
 
-  private static List<Long> marks(Set<Subject> subjects) {
-    return subjects.stream().map(Subject::mark).toList();
+  private static List<Long> marks(Set<DelegationKey> subjects) {
+    return subjects.stream().map(DelegationKey::mark).toList();
   }
 
   void submit(Command command) {
@@ -132,10 +132,10 @@ final class SimulatedLeader {
     if (!leads || queue.isEmpty()) {
       return;
     }
-    Flight flight = table.flight();
-    Batch batch = new Batch(store, Holds.NONE, Optional.empty(), flight);
+    InFlightBatch flight = table.flight();
+    Batch batch = new Batch(store, OpenFileLeases.NONE, Optional.empty(), flight);
     List<Waiting> executed = new ArrayList<>();
-    while (!queue.isEmpty() && executed.size() < BATCH_MAX) {
+    while (!queue.isEmpty() && executed.size() < MAX_BATCH) {
       Waiting next = queue.remove();
       Submission submission = new Submission(Caller.SERVICE, Optional.empty(), next.command());
       if (batch.tryExecute(submission).isPresent()) {
@@ -150,7 +150,7 @@ final class SimulatedLeader {
     time.within(30, () -> decided(flight, executed));
   }
 
-  private void park(Waiting waiting, Wait wait) {
+  private void park(Waiting waiting, RecallWait wait) {
     table.park(
         wait,
         () -> {
@@ -162,7 +162,7 @@ final class SimulatedLeader {
         () -> table.expire(wait));
   }
 
-  private void decided(Flight flight, List<Waiting> executed) {
+  private void decided(InFlightBatch flight, List<Waiting> executed) {
     running = false;
     if (leads) {
       inFlight.orElseThrow().run();

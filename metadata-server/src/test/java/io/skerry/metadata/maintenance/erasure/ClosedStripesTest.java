@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.group.RootRows;
-import io.skerry.metadata.health.CodingReport;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.health.ErasureCodingReport;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,9 +37,9 @@ class ClosedStripesTest {
 
   @Test
   void noneIsCountedWhileADataGroupCouldStillCommitToIt() {
-    RootRows rows = new RootRows(1, with(CLOSED));
-    RepairFacts behind = new RepairFacts(List.of(with(CLOSED), with(OPEN)));
-    RepairFacts adopted = new RepairFacts(List.of(with(CLOSED), with(CLOSED)));
+    RootGroupSnapshot rows = new RootGroupSnapshot(1, with(CLOSED));
+    RepairState behind = new RepairState(List.of(with(CLOSED), with(OPEN)));
+    RepairState adopted = new RepairState(List.of(with(CLOSED), with(CLOSED)));
 
     assertEquals(List.of(), StripeMonitor.closedEverywhere(rows, behind));
     assertEquals(List.of(CLOSED), StripeMonitor.closedEverywhere(rows, adopted));
@@ -48,7 +48,7 @@ class ClosedStripesTest {
   @Test
   void oneFragmentOrWhatIsLeftOfOneKeepsIt() {
     Overlay data = with(CLOSED);
-    RepairFacts facts = new RepairFacts(List.of(with(CLOSED), data));
+    RepairState facts = new RepairState(List.of(with(CLOSED), data));
     assertEquals(List.of(CLOSED), StripeMonitor.empty(List.of(CLOSED), Set.of(1, 2), facts));
     assertEquals(List.of(), StripeMonitor.empty(List.of(CLOSED), Set.of(13), facts));
 
@@ -58,18 +58,20 @@ class ClosedStripesTest {
 
   @Test
   void healthNamesStripesThatAreClosedOrWouldBeLostWithASite() {
-    assertEquals(List.of(), activities(new Coding(2, 2)));
-    assertTrue(activities(new Coding(3, 1)).toString().contains("1 stripes may not outlive"));
+    assertEquals(List.of(), activities(new ErasureScheme(2, 2)));
+    assertTrue(
+        activities(new ErasureScheme(3, 1)).toString().contains("1 stripes may not outlive"));
 
-    List<String> closed = new CodingReport(new RootRows(1, with(CLOSED))).activities();
+    List<String> closed =
+        new ErasureCodingReport(new RootGroupSnapshot(1, with(CLOSED))).activities();
     assertEquals(1, closed.size(), closed::toString);
     assertTrue(closed.getFirst().endsWith("namespace recode): stripe of pg/11"), closed::toString);
   }
 
-  private static List<String> activities(Coding coding) {
+  private static List<String> activities(ErasureScheme coding) {
     Overlay state = with(OPEN);
     Namespace demo = state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
     state.put(demo.withCoding(Optional.of(new Namespace.CodingRule(coding, 60))));
-    return new CodingReport(new RootRows(1, state)).activities();
+    return new ErasureCodingReport(new RootGroupSnapshot(1, state)).activities();
   }
 }

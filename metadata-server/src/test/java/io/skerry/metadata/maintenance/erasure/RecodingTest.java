@@ -9,18 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.backup.AdoptBackups;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.backup.ImportBackups;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
 import io.skerry.metadata.command.compaction.SplitExtent;
 import io.skerry.metadata.command.erasure.AllocateStripe;
-import io.skerry.metadata.command.erasure.NoteRecoding;
-import io.skerry.metadata.command.erasure.Recoding;
-import io.skerry.metadata.command.erasure.StartRecoding;
-import io.skerry.metadata.command.erasure.StopRecoding;
+import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
+import io.skerry.metadata.command.erasure.StartTranscode;
+import io.skerry.metadata.command.erasure.StopTranscode;
+import io.skerry.metadata.command.erasure.Transcode;
 import io.skerry.metadata.command.fs.CloneRange;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.health.NamespaceWork;
+import io.skerry.metadata.health.NamespaceActivityReport;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
@@ -29,15 +29,15 @@ import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
-import io.skerry.metadata.rules.chunk.CodedChunks;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.NewChunk;
-import io.skerry.metadata.rules.extent.Stretch;
+import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.time.Instant;
@@ -50,40 +50,40 @@ import org.junit.jupiter.api.Test;
 /// Fragments of a former coding are found and written anew, and the order ends with the last.
 class RecodingTest {
   private static final Caller WORKER = new Caller("worker/w1", 0, 0, List.of(), true);
-  private static final Coding FORMER = new Coding(2, 1);
+  private static final ErasureScheme FORMER = new ErasureScheme(2, 1);
   private static final int MIB = 1 << 20;
 
-  private final Scene scene = new Scene();
-  private final MemoryStore store = scene.store();
-  private final RecodingDesk desk = new RecodingDesk();
-  private final RecodingCount count = new RecodingCount();
-  private final long alice = scene.session(ALICE);
-  private final long worker = scene.session(WORKER);
-  private long nowMillis = scene.nowMillis();
+  private final Scene fixture = new Scene();
+  private final MemoryStore store = fixture.store();
+  private final TranscodeScheduler scheduler = new TranscodeScheduler();
+  private final TranscodeBacklog count = new TranscodeBacklog();
+  private final long alice = fixture.session(ALICE);
+  private final long worker = fixture.session(WORKER);
+  private long nowMillis = fixture.nowMillis();
 
   @BeforeEach
   void formStripe() {
-    scene.done(scene.stripe(11, List.of(1, 2, 4)));
+    fixture.done(fixture.stripe(11, List.of(1, 2, 4)));
   }
 
   @Test
   void nothingIsWrittenAnewWithoutAnOrderOrAfterItsStop() {
     coded("f", 0, 2);
-    assertFalse(desk.waiting(store, nowMillis));
+    assertFalse(scheduler.waiting(store, nowMillis));
     start();
-    assertTrue(desk.waiting(store, nowMillis));
+    assertTrue(scheduler.waiting(store, nowMillis));
 
-    scene.done(new StopRecoding(ADMIN, recoding()));
-    scene.done(new NoteRecoding(recoding(), MIB)); // of a count that was under way
-    assertFalse(desk.waiting(store, nowMillis));
+    fixture.done(new StopTranscode(ADMIN, transcode()));
+    fixture.done(new RecordTranscodeProgress(transcode(), MIB)); // of a count that was under way
+    assertFalse(scheduler.waiting(store, nowMillis));
   }
 
   @Test
   void anOrderTakesAnAdministratorAndTheAdoptedCoding() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new StartRecoding(ALICE, recoding()));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new StopRecoding(ALICE, recoding()));
-    scene.rejected(
-        ErrorCode.RETRY, new StartRecoding(ADMIN, new Recoding(NAMESPACE, Optional.of(FORMER))));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new StartTranscode(ALICE, transcode()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new StopTranscode(ALICE, transcode()));
+    fixture.rejected(
+        ErrorCode.RETRY, new StartTranscode(ADMIN, new Transcode(NAMESPACE, Optional.of(FORMER))));
   }
 
   @Test
@@ -115,10 +115,10 @@ class RecodingTest {
     coded("f", 0, 2);
     want(FORMER);
     start();
-    NoteRecoding late = count.step(store).getFirst();
-    want(new Coding(3, 1));
+    RecordTranscodeProgress late = count.step(store).getFirst();
+    want(new ErasureScheme(3, 1));
 
-    scene.done(late);
+    fixture.done(late);
     assertEquals(2 * MIB, counted());
   }
 
@@ -128,38 +128,38 @@ class RecodingTest {
     written("f", 0, 1);
     start();
     Extent whole = take().orElseThrow().extents().getFirst();
-    SplitExtent split = new SplitExtent(whole, RecodingDesk.BYTES_MAX);
-    scene.done(split);
+    SplitExtent split = new SplitExtent(whole, TranscodeScheduler.MAX_BYTES);
+    fixture.done(split);
 
     assertEquals(
         List.of(0, 1, 17, 33),
         store.all(Extent.class).stream().map(it -> it.chunkOffset() / MIB).toList());
     assertEquals(List.of("1-17", "17-33", "33-41"), work());
     List<Extent> replaced = store.all(Extent.class);
-    scene.done(split);
+    fixture.done(split);
     assertEquals(replaced, store.all(Extent.class));
   }
 
   @Test
   void theNextRoundFindsWhatAWorkerHasLeftAndWhatWasClonedBehindIt() {
-    scene.file(ALICE, "before", 0644);
+    fixture.file(ALICE, "before", 0644);
     coded("f", 0, 2);
     coded("g", 0, 3);
     start();
     assertTrue(take().isPresent());
-    scene.done(new CloneRange(scene.tick(), ALICE, at("g"), 0, MIB, at("before"), 0, alice));
+    fixture.done(new CloneRange(fixture.tick(), ALICE, at("g"), 0, MIB, at("before"), 0, alice));
     assertEquals(List.of("0-3"), work());
     assertEquals(List.of(), work(), "it rests");
     assertEquals(5 * MIB, counted());
 
-    nowMillis += RecodingDesk.REST_MILLIS;
+    nowMillis += TranscodeScheduler.REST_MILLIS;
     assertEquals(List.of("0-1", "0-2"), work());
     assertEquals(0, counted());
   }
 
   @Test
   void manyOtherChunksAreGoneThroughInSteps() {
-    Inode other = scene.file(ALICE, "other", 0644);
+    Inode other = fixture.file(ALICE, "other", 0644);
     for (int i = 0; i < 20_000; i++) {
       ChunkId id = ChunkId.of(1, 1, i + 1L);
       put(new Chunk(id, NAMESPACE, 1, 1, other.fileKey(), 1, 0, 1));
@@ -169,8 +169,8 @@ class RecodingTest {
     start();
 
     assertEquals(2 * MIB, counted());
-    assertFalse(desk.waiting(store, nowMillis));
-    assertFalse(desk.waiting(store, nowMillis));
+    assertFalse(scheduler.waiting(store, nowMillis));
+    assertFalse(scheduler.waiting(store, nowMillis));
     assertEquals(List.of("0-2"), work());
     assertEquals(0, counted());
   }
@@ -179,13 +179,13 @@ class RecodingTest {
   void contentsKeepTheirAgeAndABackupItsFragments() {
     Chunk former = coded("f", 0, 2);
     long version = store.get(MapVersion.only()).orElseThrow().version();
-    scene.done(new AdoptBackups(1, version, List.of(new Backup(3, 5, 1 << 30, "admin", true))));
+    fixture.done(new ImportBackups(1, version, List.of(new Backup(3, 5, 1 << 30, "admin", true))));
     start();
     assertEquals(List.of("0-2"), work());
 
     assertEquals(
         former.bornMillis(), chunk(store.all(Extent.class).getFirst().chunk()).bornMillis());
-    assertTrue(CodedChunks.whole(store, chunk(former.id())));
+    assertTrue(ErasureCodedChunks.whole(store, chunk(former.id())));
     assertEquals(0, counted());
   }
 
@@ -194,8 +194,9 @@ class RecodingTest {
     coded("f", 0, 2);
     start();
     Namespace erased = namespace().withKey(new byte[0], 1);
-    scene.done(
-        new AdoptRoot(5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), List.of(erased)));
+    fixture.done(
+        new ImportClusterMap(
+            5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), List.of(erased)));
 
     assertEquals(List.of(), work());
     assertEquals(0, counted());
@@ -215,20 +216,20 @@ class RecodingTest {
     put(two.withState(false, two.address(), two.space()));
     assertWaitsForNodes();
     put(two);
-    want(new Coding(3, 1));
+    want(new ErasureScheme(3, 1));
     assertWaitsForNodes();
 
-    scene.done(scene.stripe(21, List.of(1, 2, 3, 4)));
+    fixture.done(fixture.stripe(21, List.of(1, 2, 3, 4)));
     assertEquals(List.of("0-2"), work());
   }
 
   private void assertWaitsForNodes() {
-    assertFalse(desk.waiting(store, nowMillis));
+    assertFalse(scheduler.waiting(store, nowMillis));
     assertTrue(said().contains("waits for storage nodes"), this::said);
   }
 
   private String said() {
-    NamespaceWork work = new NamespaceWork(Instant.EPOCH);
+    NamespaceActivityReport work = new NamespaceActivityReport(Instant.EPOCH);
     work.add(store, namespace());
     return String.join("; ", work.activities());
   }
@@ -237,21 +238,21 @@ class RecodingTest {
     return store.get(Namespace.key(NAMESPACE)).orElseThrow();
   }
 
-  private Recoding recoding() {
-    return Recoding.of(namespace());
+  private Transcode transcode() {
+    return Transcode.of(namespace());
   }
 
-  private void want(Coding coding) {
-    scene.done(
+  private void want(ErasureScheme coding) {
+    fixture.done(
         NamespaceUpdates.coding(ADMIN, "demo", Optional.of(new Namespace.CodingRule(coding, 60))));
   }
 
   private void start() {
-    scene.done(new StartRecoding(ADMIN, recoding()));
+    fixture.done(new StartTranscode(ADMIN, transcode()));
   }
 
-  private Optional<Stretch> take() {
-    return desk.take(store, nowMillis);
+  private Optional<CompactionRange> take() {
+    return scheduler.take(store, nowMillis);
   }
 
   /// Does what is given.
@@ -259,14 +260,14 @@ class RecodingTest {
   /// @return from where to where, in MiB
   private List<String> work() {
     List<String> done = new ArrayList<>();
-    for (Optional<Stretch> next = take(); next.isPresent(); next = take()) {
-      Stretch it = next.get();
+    for (Optional<CompactionRange> next = take(); next.isPresent(); next = take()) {
+      CompactionRange it = next.get();
       Inode file = store.get(Inode.key(NAMESPACE, it.extents().getFirst().inode())).orElseThrow();
-      ChunkId id = scene.chunks(WORKER, worker, 1).getFirst();
-      NewChunk chunk = scene.written(worker, id, it.start(), (int) it.bytes(), 3);
-      scene.done(
+      ChunkId id = fixture.chunks(WORKER, worker, 1).getFirst();
+      NewChunk chunk = fixture.written(worker, id, it.start(), (int) it.bytes(), 3);
+      fixture.done(
           new ReplaceExtents(
-              scene.tick(),
+              fixture.tick(),
               WORKER,
               worker,
               NAMESPACE,
@@ -282,25 +283,25 @@ class RecodingTest {
   /// What is left after a whole count or more.
   private long counted() {
     for (int step = 0; step < 10; step++) {
-      count.step(store).forEach(scene::done);
+      count.step(store).forEach(fixture::done);
     }
-    return recoding().bytesLeft(store);
+    return transcode().bytesLeft(store);
   }
 
   private Chunk written(String name, int fromMib, int toMib) {
-    Inode file = scene.exists(name) ? scene.stat(name) : scene.file(ALICE, name, 0644);
-    ChunkId id = scene.chunks(ALICE, alice, 1).getFirst();
-    NewChunk chunk = scene.written(alice, id, (long) fromMib * MIB, (toMib - fromMib) * MIB, 3);
-    scene.done(scene.commit(ALICE, alice, file, chunk));
+    Inode file = fixture.exists(name) ? fixture.stat(name) : fixture.file(ALICE, name, 0644);
+    ChunkId id = fixture.chunks(ALICE, alice, 1).getFirst();
+    NewChunk chunk = fixture.written(alice, id, (long) fromMib * MIB, (toMib - fromMib) * MIB, 3);
+    fixture.done(fixture.commit(ALICE, alice, file, chunk));
     return chunk(id);
   }
 
   private Chunk coded(String name, int fromMib, int toMib) {
     Chunk chunk = written(name, fromMib, toMib);
-    ChunkDemand demand = new ChunkDemand(worker, 1, 7, List.of(), 0);
-    List<ChunkId> fragments =
-        scene.done(new AllocateStripe(WORKER, NAMESPACE, FORMER, demand)).chunks();
-    scene.done(scene.coded(WORKER, worker, chunk, FORMER, fragments));
+    AllocationRequest demand = new AllocationRequest(worker, 1, 7, List.of(), 0);
+    List<ChunkId> shards =
+        fixture.done(new AllocateStripe(WORKER, NAMESPACE, FORMER, demand)).chunks();
+    fixture.done(fixture.coded(WORKER, worker, chunk, FORMER, shards));
     return chunk;
   }
 

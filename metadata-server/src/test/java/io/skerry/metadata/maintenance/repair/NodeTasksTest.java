@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.membership.LoneChunks;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -80,7 +80,7 @@ class NodeTasksTest {
     for (int count = 1; count <= 3; count++) {
       Chunk chunk = LoneChunks.of(count, 1, 100);
       state.put(chunk);
-      state.put(new Debt(1, 1, chunk.id()));
+      state.put(new MissingReplica(1, 1, chunk.id()));
 
       assertEquals(count, tasks.fetches(state, 1).size());
     }
@@ -98,15 +98,15 @@ class NodeTasksTest {
 
   @Test
   void aCopyIsFetchedAtTheOwnSiteFirst() {
-    Scene scene = new Scene();
-    long session = scene.session(Scene.ALICE);
-    ChunkId id = scene.chunks(Scene.ALICE, session, 1).getFirst();
-    Inode file = scene.file(Scene.ALICE, "f", 0644);
-    scene.done(scene.commit(Scene.ALICE, session, file, scene.written(session, id, 0, 9, 3)));
-    Overlay state = new Overlay(scene.store());
+    Scene fixture = new Scene();
+    long session = fixture.session(Scene.ALICE);
+    ChunkId id = fixture.chunks(Scene.ALICE, session, 1).getFirst();
+    Inode file = fixture.file(Scene.ALICE, "f", 0644);
+    fixture.done(fixture.commit(Scene.ALICE, session, file, fixture.written(session, id, 0, 9, 3)));
+    Overlay state = new Overlay(fixture.store());
     int pg = state.get(Chunk.key(id)).orElseThrow().pg();
     state.put(new PlacementGroup(pg, 1, List.of(1, 2, 3))); // 2 stands elsewhere
-    state.put(new Debt(1, pg, id));
+    state.put(new MissingReplica(1, pg, id));
 
     assertEquals(List.of(3, 2), tasks.fetches(state, 1).getFirst().sources());
   }
@@ -119,11 +119,11 @@ class NodeTasksTest {
     state.put(new PlacementGroup(1, 2, 3, List.of(far, near, new Member(4, State.FILLING, 2))));
     Chunk chunk = LoneChunks.of(1, 1, 100);
     state.put(chunk);
-    state.put(new Debt(2, 1, chunk.id()));
-    state.put(new Debt(4, 1, chunk.id()));
+    state.put(new MissingReplica(2, 1, chunk.id()));
+    state.put(new MissingReplica(4, 1, chunk.id()));
     assertEquals(List.of(1), tasks.fetches(state, 4).getFirst().sources());
 
-    state.delete(Debt.key(2, 1, chunk.id()));
+    state.delete(MissingReplica.key(2, 1, chunk.id()));
 
     assertEquals(List.of(2, 1), tasks.fetches(state, 4).getFirst().sources());
   }
@@ -147,7 +147,7 @@ class NodeTasksTest {
     for (int i = 0; i < 2_000; i++) {
       Chunk chunk = LoneChunks.of(i + 1, 1 + i % 2, length);
       state.put(chunk);
-      state.put(new Debt(4, chunk.pg(), chunk.id()));
+      state.put(new MissingReplica(4, chunk.pg(), chunk.id()));
     }
     return state;
   }

@@ -3,10 +3,10 @@ package io.skerry.metadata.maintenance.repair;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.replication.ChangePlacementGroups;
-import io.skerry.metadata.group.RootRows;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.ClusterIdentity.Older;
-import io.skerry.metadata.model.Divergence;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -45,12 +45,12 @@ class ReturnedNodesTest {
         new Node(4, "s4", Role.STORAGE, place, "host:4", up, space));
   }
 
-  private static List<PlacementGroup> plan(MemoryStore root, Divergence found) {
-    return ReturnedNodes.plan(new RootRows(1, root), List.of(store(found)));
+  private static List<PlacementGroup> plan(MemoryStore root, Inconsistency found) {
+    return ReturnedNodes.plan(new RootGroupSnapshot(1, root), List.of(store(found)));
   }
 
-  private static Divergence holds(int node) {
-    return new Divergence(5, node, 0, true, 0, 1);
+  private static Inconsistency holds(int node) {
+    return new Inconsistency(5, node, 0, true, 0, 1);
   }
 
   @Test
@@ -69,7 +69,7 @@ class ReturnedNodesTest {
     assertEquals(List.of(), plan(root(Older.KEPT, group(State.FULL), true), holds(4)));
     assertEquals(List.of(), plan(root(Older.KEPT, FILLING, false), holds(4)));
     assertEquals(List.of(), plan(root(Older.KEPT, FILLING, true), holds(1)));
-    Divergence keeps = new Divergence(5, 4, 0, false, 3, 1);
+    Inconsistency keeps = new Inconsistency(5, 4, 0, false, 3, 1);
     assertEquals(List.of(), plan(root(Older.KEPT, FILLING, true), keeps));
   }
 }

@@ -25,8 +25,8 @@ final class P2LeaseTest {
     private long monotonicMillis = 1_000_000;
     private long wallMillis = 1_700_000_000_000L;
 
-    Moment now() {
-      return new Moment(TimeUnit.MILLISECONDS.toNanos(monotonicMillis), wallMillis);
+    ClockReading now() {
+      return new ClockReading(TimeUnit.MILLISECONDS.toNanos(monotonicMillis), wallMillis);
     }
 
     void pass(long millis) {
@@ -35,30 +35,30 @@ final class P2LeaseTest {
     }
   }
 
-  private LeaseBook started() {
-    return new LeaseBook(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+  private LeaderLeaseTracker started() {
+    return new LeaderLeaseTracker(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
   }
 
-  private LeaseBook running() {
-    LeaseBook book = started();
+  private LeaderLeaseTracker running() {
+    LeaderLeaseTracker book = started();
     clocks.pass(ELECTION_MILLIS);
     return book;
   }
 
-  private static void exchange(LeaseBook leader, String peer) {
+  private static void exchange(LeaderLeaseTracker leader, String peer) {
     leader.acknowledged(peer, TERM, leader.sending(TERM, 0));
   }
 
-  private LeaseBook leading() {
-    LeaseBook book = running();
+  private LeaderLeaseTracker leading() {
+    LeaderLeaseTracker book = running();
     exchange(book, "b:1");
     return book;
   }
 
   @Test
   void holdsForHalfAnElectionTimeoutFromTheSending() {
-    LeaseBook book = running();
-    Moment sent = book.sending(TERM, 0);
+    LeaderLeaseTracker book = running();
+    ClockReading sent = book.sending(TERM, 0);
     clocks.pass(150);
     book.acknowledged("b:1", TERM, sent);
     assertTrue(book.holds(TERM, OTHERS));
@@ -70,7 +70,7 @@ final class P2LeaseTest {
 
   @Test
   void needsAMajorityAndOnlyOfVoters() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     book.sending(TERM, 0);
     assertFalse(book.holds(TERM, OTHERS));
     exchange(book, "learner:1");
@@ -85,10 +85,10 @@ final class P2LeaseTest {
 
   @Test
   void anAnswerThatComesLateDoesNotShortenIt() {
-    LeaseBook book = running();
-    Moment first = book.sending(TERM, 0);
+    LeaderLeaseTracker book = running();
+    ClockReading first = book.sending(TERM, 0);
     clocks.pass(300);
-    Moment second = book.sending(TERM, 0);
+    ClockReading second = book.sending(TERM, 0);
     book.acknowledged("b:1", TERM, second);
     book.acknowledged("b:1", TERM, first);
     clocks.pass(LEASE_MILLIS - 1);
@@ -97,8 +97,8 @@ final class P2LeaseTest {
 
   @Test
   void answersOfAnotherTermDoNotCount() {
-    LeaseBook book = running();
-    Moment old = book.sending(TERM - 1, 0);
+    LeaderLeaseTracker book = running();
+    ClockReading old = book.sending(TERM - 1, 0);
     book.sending(TERM, 0);
     book.acknowledged("b:1", TERM - 1, old);
     assertFalse(book.holds(TERM, OTHERS));
@@ -107,7 +107,7 @@ final class P2LeaseTest {
 
   @Test
   void isVoidWhenTheClocksMoveApartUntilANewRound() {
-    LeaseBook book = leading();
+    LeaderLeaseTracker book = leading();
     clocks.wallMillis += LEASE_MILLIS / 10;
     assertTrue(book.holds(TERM, OTHERS));
     clocks.wallMillis += 1;
@@ -118,31 +118,31 @@ final class P2LeaseTest {
 
   @Test
   void isVoidWhenTheMachineWasSuspended() {
-    LeaseBook book = leading();
+    LeaderLeaseTracker book = leading();
     clocks.wallMillis += 3_600_000; // the monotonic clock stood still
     assertFalse(book.holds(TERM, OTHERS));
-    LeaseBook other = leading();
+    LeaderLeaseTracker other = leading();
     clocks.wallMillis -= 60_000; // somebody set the clock
     assertFalse(other.holds(TERM, OTHERS));
   }
 
   @Test
   void endsForTheTermWhenALeaderHandsOver() {
-    LeaseBook book = leading();
+    LeaderLeaseTracker book = leading();
     book.handingOver(TERM);
     exchange(book, "b:1");
     assertFalse(book.holds(TERM, OTHERS));
-    Moment next = book.sending(TERM + 1, 0);
+    ClockReading next = book.sending(TERM + 1, 0);
     book.acknowledged("b:1", TERM + 1, next);
     assertTrue(book.holds(TERM + 1, OTHERS));
   }
 
   @Test
   void endsBeforeTheLeaderVotesForAnother() {
-    LeaseBook book = leading();
-    assertTrue(book.mayVote(new Candidature(TERM + 1, true, false)));
+    LeaderLeaseTracker book = leading();
+    assertTrue(book.mayVote(new VoteRequest(TERM + 1, true, false)));
     assertTrue(book.holds(TERM, OTHERS));
-    assertTrue(book.mayVote(new Candidature(TERM + 1, false, false)));
+    assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, false)));
     assertFalse(book.holds(TERM, OTHERS));
     exchange(book, "b:1");
     assertFalse(book.holds(TERM, OTHERS));
@@ -150,39 +150,39 @@ final class P2LeaseTest {
 
   @Test
   void nobodyVotesOrAsksInTheFirstElectionTimeoutAfterTheStart() {
-    LeaseBook book = started();
+    LeaderLeaseTracker book = started();
     for (boolean trial : List.of(true, false)) {
       for (boolean invited : List.of(true, false)) {
-        Candidature candidature = new Candidature(TERM, trial, invited);
+        VoteRequest candidature = new VoteRequest(TERM, trial, invited);
         assertFalse(book.mayVote(candidature));
         assertFalse(book.mayAsk(candidature));
       }
     }
     clocks.pass(ELECTION_MILLIS - 1);
-    assertFalse(book.mayVote(new Candidature(TERM, true, false)));
+    assertFalse(book.mayVote(new VoteRequest(TERM, true, false)));
     clocks.pass(1);
-    assertTrue(book.mayVote(new Candidature(TERM, true, false)));
-    assertTrue(book.mayAsk(new Candidature(TERM, false, false)));
+    assertTrue(book.mayVote(new VoteRequest(TERM, true, false)));
+    assertTrue(book.mayAsk(new VoteRequest(TERM, false, false)));
   }
 
   @Test
   void aFollowerWaitsAnElectionTimeoutUnlessTheLeaderInvites() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     book.heard(TERM);
     clocks.pass(ELECTION_MILLIS - 1);
-    assertFalse(book.mayVote(new Candidature(TERM + 1, true, false)));
-    assertFalse(book.mayVote(new Candidature(TERM + 1, false, false)));
-    assertTrue(book.mayAsk(new Candidature(TERM + 1, true, false)));
-    assertFalse(book.mayAsk(new Candidature(TERM + 1, false, false)), "its own vote counts, too");
-    assertTrue(book.mayVote(new Candidature(TERM + 1, false, true)));
+    assertFalse(book.mayVote(new VoteRequest(TERM + 1, true, false)));
+    assertFalse(book.mayVote(new VoteRequest(TERM + 1, false, false)));
+    assertTrue(book.mayAsk(new VoteRequest(TERM + 1, true, false)));
+    assertFalse(book.mayAsk(new VoteRequest(TERM + 1, false, false)), "its own vote counts, too");
+    assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, true)));
     book.heard(TERM); // of a leader that the vote has replaced: does not bind
     clocks.pass(1);
-    assertTrue(book.mayVote(new Candidature(TERM + 2, false, false)));
+    assertTrue(book.mayVote(new VoteRequest(TERM + 2, false, false)));
   }
 
   @Test
   void anInvitationIsForTheNextTermOnly() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     assertFalse(book.byInvitation(1));
     book.invited(TERM, Duration.ZERO);
     assertFalse(book.byInvitation(TERM));
@@ -192,7 +192,7 @@ final class P2LeaseTest {
 
   @Test
   void tellsWhatOthersMayHaveShown() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     book.sending(TERM, 41);
     book.publish(43);
     book.sending(TERM, 42);
@@ -208,7 +208,7 @@ final class P2LeaseTest {
   /// added answers it like the others.
   @Test
   void answersOfAServerCountOnceItIsAVoterAndNoLongerWhenItIsNone() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     exchange(book, "d:1");
     assertFalse(book.holds(TERM, OTHERS));
     List<String> withNew = List.of("b:1", "c:1", "d:1");
@@ -222,13 +222,13 @@ final class P2LeaseTest {
   /// first one must know although it was alone a moment ago.
   @Test
   void aLoneVoterThatHasVotedForASecondOneHasNoLease() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     assertTrue(book.holds(TERM, List.of()));
     book.sending(TERM, 0);
     assertTrue(book.holds(TERM, List.of()));
-    assertTrue(book.mayVote(new Candidature(TERM + 1, false, false)));
+    assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, false)));
     assertFalse(book.holds(TERM, List.of()));
-    LeaseBook other = running();
+    LeaderLeaseTracker other = running();
     other.handingOver(TERM);
     assertFalse(other.holds(TERM, List.of()));
   }
@@ -238,13 +238,14 @@ final class P2LeaseTest {
   @Test
   void majoritiesOfNeighbouringConfigurationsMeet() {
     LeaseRules rules = LeaseRules.ofElectionMillis(ELECTION_MILLIS);
-    Moment now = clocks.now();
+    ClockReading now = clocks.now();
     for (int voters = 1; voters < 9; voters++) {
-      for (int answers = 0; answers < voters; answers++) {
-        if (rules.holds(voters, Collections.nCopies(answers, now), now)) {
-          int keeping = answers + 1;
+      for (int responses = 0; responses < voters; responses++) {
+        if (rules.holds(voters, Collections.nCopies(responses, now), now)) {
+          int keeping = responses + 1;
           int electing = (voters + 1) / 2 + 1;
-          assertTrue(keeping + electing > voters + 1, voters + " voters, " + answers + " answers");
+          assertTrue(
+              keeping + electing > voters + 1, voters + " voters, " + responses + " answers");
           assertTrue(voters == 1 || keeping + (voters - 1) / 2 + 1 > voters);
         }
       }
@@ -253,24 +254,25 @@ final class P2LeaseTest {
 
   @Test
   void aReplicaThatNeverPromisedAnythingVotesAtOnce() {
-    Candidature candidature = new Candidature(1, false, false);
+    VoteRequest candidature = new VoteRequest(1, false, false);
     assertFalse(started().mayVote(candidature));
-    LeaseBook fresh = LeaseBook.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+    LeaderLeaseTracker fresh =
+        LeaderLeaseTracker.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
     assertTrue(fresh.mayAsk(candidature));
     assertTrue(fresh.mayVote(candidature));
     fresh.heard(TERM);
-    assertFalse(fresh.mayVote(new Candidature(TERM + 1, false, false)));
+    assertFalse(fresh.mayVote(new VoteRequest(TERM + 1, false, false)));
   }
 
   @Test
   void nobodyWinsSoonerAfterALeaderHasVouchedThanTheWinnerBelieves() {
-    Candidature next = new Candidature(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
-    LeaseBook winner = running();
+    VoteRequest next = new VoteRequest(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
+    LeaderLeaseTracker winner = running();
     long believed = winner.elected(TERM + 1, OTHERS).toMillis();
     assertEquals(360, believed);
     for (long age = 0; age < 2 * ELECTION_MILLIS; age += 7) {
-      LeaseBook follower = running();
-      LeaseBook leader = leading();
+      LeaderLeaseTracker follower = running();
+      LeaderLeaseTracker leader = leading();
       follower.heard(TERM);
       clocks.pass(age);
       boolean vouched = leader.vouches(TERM, OTHERS);
@@ -287,7 +289,7 @@ final class P2LeaseTest {
 
   @Test
   void whoWasInvitedOrIsAloneHasNotWaited() {
-    LeaseBook book = running();
+    LeaderLeaseTracker book = running();
     book.invited(TERM, Duration.ZERO);
 
     assertTrue(book.elected(TERM + 1, OTHERS).isZero());
@@ -298,7 +300,7 @@ final class P2LeaseTest {
   @Test
   void whoWasInvitedKnowsSinceWhenNobodyHasVouched() {
     Duration delegation = Duration.ofMillis(600);
-    LeaseBook leader = leading();
+    LeaderLeaseTracker leader = leading();
     assertEquals(360, leader.elected(TERM, OTHERS).toMillis());
     assertEquals(240, leader.resign(delegation).toMillis(), "those of the leader before");
     clocks.pass(240 + ELECTION_MILLIS);
@@ -310,8 +312,8 @@ final class P2LeaseTest {
     assertTrue(leader.holds(TERM, OTHERS), "it reads as ever");
     assertFalse(leader.vouches(TERM, OTHERS));
     clocks.pass(200);
-    LeaseBook successor =
-        LeaseBook.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+    LeaderLeaseTracker successor =
+        LeaderLeaseTracker.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
     successor.invited(TERM, leader.handingOver(TERM));
     successor.invited(TERM - 1, Duration.ofHours(1)); // comes late
     assertEquals(300, successor.elected(TERM + 1, OTHERS).toMillis());
@@ -320,7 +322,7 @@ final class P2LeaseTest {
 
   @Test
   void whoHandsOverBeforeHeHasBegunToLeadPromisesNothing() {
-    LeaseBook book = leading();
+    LeaderLeaseTracker book = leading();
     assertTrue(book.handingOver(TERM).isZero());
   }
 }

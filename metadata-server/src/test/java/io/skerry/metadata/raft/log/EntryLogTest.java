@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The log against a list in memory, with power cuts in the midst of writes, and files that rot.
 final class EntryLogTest {
-  private static final Room SMALL = new Room(8 << 10, 2 << 10);
+  private static final SegmentSize SMALL = new SegmentSize(8 << 10, 2 << 10);
   private static final int SECTOR = 512;
   private static final int STEPS = 400;
 
-  @TempDir private Path folder;
+  @TempDir private Path dir;
 
   static Stream<Long> seeds() {
     return Stream.concat(
@@ -71,7 +71,7 @@ final class EntryLogTest {
   }
 
   private void changeAndCut(SplittableRandom random) throws IOException {
-    Path live = folder.resolve("live");
+    Path live = dir.resolve("live");
     Model model = new Model(1, List.of());
     EntryLog log = EntryLog.open(live, SMALL);
     for (int step = 0; step < STEPS; step++) {
@@ -134,7 +134,7 @@ final class EntryLogTest {
   /// Of what a write changed only some sectors have reached the disk. Files go after it.
   private Path torn(Map<String, byte[]> before, Map<String, byte[]> after, SplittableRandom random)
       throws IOException {
-    Path cut = Files.createDirectory(folder.resolve("cut"));
+    Path cut = Files.createDirectory(dir.resolve("cut"));
     for (Map.Entry<String, byte[]> file : before.entrySet()) {
       Files.write(cut.resolve(file.getKey()), file.getValue());
     }
@@ -162,26 +162,26 @@ final class EntryLogTest {
   @Test
   void confirmedEntriesThatRotAreNotTakenForATornEnd() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
-    try (EntryLog log = EntryLog.open(folder, SMALL)) {
+    try (EntryLog log = EntryLog.open(dir, SMALL)) {
       for (int i = 0; i < 60; i++) {
         log.append(List.of(entry(500, random)));
       }
     }
-    Map<String, byte[]> whole = bytes(folder);
+    Map<String, byte[]> whole = bytes(dir);
     assertTrue(whole.size() > 3);
     for (String name : whole.keySet()) {
       byte[] rotten = Optional.ofNullable(whole.get(name)).orElseThrow().clone();
       rotten[700] ^= 1;
-      Files.write(folder.resolve(name), rotten);
-      assertThrows(DamagedLogException.class, () -> EntryLog.open(folder, SMALL), name);
-      assertArrayEquals(rotten, Files.readAllBytes(folder.resolve(name)));
-      Files.delete(folder.resolve(name));
+      Files.write(dir.resolve(name), rotten);
+      assertThrows(DamagedLogException.class, () -> EntryLog.open(dir, SMALL), name);
+      assertArrayEquals(rotten, Files.readAllBytes(dir.resolve(name)));
+      Files.delete(dir.resolve(name));
       if (!name.equals(newest(whole))) {
-        assertThrows(DamagedLogException.class, () -> EntryLog.open(folder, SMALL), name);
+        assertThrows(DamagedLogException.class, () -> EntryLog.open(dir, SMALL), name);
       }
-      Files.write(folder.resolve(name), Optional.ofNullable(whole.get(name)).orElseThrow());
+      Files.write(dir.resolve(name), Optional.ofNullable(whole.get(name)).orElseThrow());
     }
-    try (EntryLog log = EntryLog.open(folder, SMALL)) {
+    try (EntryLog log = EntryLog.open(dir, SMALL)) {
       assertEquals(60, log.last());
     }
   }
@@ -192,14 +192,14 @@ final class EntryLogTest {
 
   @Test
   void entriesThatNameMembersAreFoundAgain() throws IOException {
-    try (EntryLog log = EntryLog.open(folder, SMALL)) {
+    try (EntryLog log = EntryLog.open(dir, SMALL)) {
       for (int i = 1; i <= 9; i++) {
         log.append(List.of(new LoggedEntry(new byte[] {(byte) i}, i % 3 == 0)));
       }
       log.truncateAfter(8);
       log.truncateBefore(4);
     }
-    try (EntryLog log = EntryLog.open(folder, SMALL)) {
+    try (EntryLog log = EntryLog.open(dir, SMALL)) {
       assertEquals(List.of(6L), log.memberships());
     }
   }

@@ -29,12 +29,12 @@ final class RaftLogStorageTest {
   private static final int ENTRIES = 10;
 
   private final List<Throwable> damage = new ArrayList<>();
-  private final Path folder;
+  private final Path dir;
   private final LogStorage log;
 
-  RaftLogStorageTest(@TempDir Path folder) {
-    this.folder = folder;
-    log = new RaftLogStorage(folder, damage::add);
+  RaftLogStorageTest(@TempDir Path dir) {
+    this.dir = dir;
+    log = new RaftLogStorage(dir, damage::add);
   }
 
   @BeforeEach
@@ -88,7 +88,7 @@ final class RaftLogStorageTest {
   /// Every byte of the first entry and of its length, one after the other.
   @Test
   void anEntryThatRotsWhileTheLogIsOpenEndsTheReplica() throws IOException {
-    Path file = folder.resolve(EntryLog.name(0));
+    Path file = dir.resolve(EntryLog.name(0));
     byte[] whole = Files.readAllBytes(file);
     int begin = Segment.HEADER_BYTES + Frame.HEADER_BYTES;
     int length = LoggedEntry.length(ByteBuffer.wrap(whole).getInt(begin));

@@ -47,8 +47,8 @@ class EntryQueueTest {
         append(TERM, 2, "b", "cd").request().toBuilder().setCommittedIndex(2).build();
     assertEquals(List.of(whole), sent.stream().map(Append::request).toList());
     assertEquals(
-        List.of(second.answers().getFirst(), third.answers().getFirst()),
-        sent.getFirst().answers());
+        List.of(second.responses().getFirst(), third.responses().getFirst()),
+        sent.getFirst().responses());
   }
 
   @Test
@@ -91,7 +91,7 @@ class EntryQueueTest {
 
   @Test
   void aPeerThatCatchesUpIsNotSlowedDown() {
-    queue.add(append(TERM, 2, "x".repeat(EntryQueue.BYTES_MAX)), true);
+    queue.add(append(TERM, 2, "x".repeat(EntryQueue.MAX_BYTES)), true);
 
     assertEquals(1, sent.size());
   }
@@ -100,12 +100,12 @@ class EntryQueueTest {
   void aFailureToSendIsTheAnswerOfAllThatWaited() {
     List<Append> appends = List.of(append(TERM, 2, "b"), append(TERM, 3, "c"));
     appends.forEach(append -> queue.add(append, true));
-    appends.forEach(append -> assertTrue(append.answers().getFirst().open()));
+    appends.forEach(append -> assertTrue(append.responses().getFirst().open()));
 
     cut = true;
     timers.forEach(Runnable::run);
 
-    appends.forEach(append -> assertFalse(append.answers().getFirst().open()));
+    appends.forEach(append -> assertFalse(append.responses().getFirst().open()));
   }
 
   private void send(Append append) throws RemotingException {
@@ -137,6 +137,6 @@ class EntryQueueTest {
               .setType(EntryType.ENTRY_TYPE_DATA)
               .setDataLen(entry.length()));
     }
-    return new Append(request.build(), List.of(new OneAnswer((_, _) -> {})), 1_000);
+    return new Append(request.build(), List.of(new OnceCallback((_, _) -> {})), 1_000);
   }
 }

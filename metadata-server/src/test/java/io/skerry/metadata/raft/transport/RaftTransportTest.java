@@ -22,14 +22,14 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.skerry.metadata.raft.TestPki;
-import io.skerry.metadata.raft.lease.LeaseBook;
+import io.skerry.metadata.raft.lease.ClockReading;
+import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
-import io.skerry.metadata.raft.lease.Moment;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
-import io.skerry.transport.security.RoleGate;
 import io.skerry.transport.security.ServerNames;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -69,7 +69,9 @@ final class RaftTransportTest {
     port =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(tls.serverContext())
-            .addService(ServerInterceptors.intercept(transport.service(), new RoleGate(CLUSTER)))
+            .addService(
+                ServerInterceptors.intercept(
+                    transport.service(), new AuthorizationInterceptor(CLUSTER)))
             .addTransportFilter(
                 new ServerTransportFilter() {
                   @Override
@@ -91,9 +93,9 @@ final class RaftTransportTest {
 
   @Test
   void metadataServerIsAnswered() throws Exception {
-    Message answer = call(pki.identity(Role.METADATA, "m2"), RaftMethod.PING.descriptor(), PING);
-    assertTrue(answer instanceof RpcRequests.ErrorResponse);
-    assertEquals(0, ((RpcRequests.ErrorResponse) answer).getErrorCode());
+    Message response = call(pki.identity(Role.METADATA, "m2"), RaftMethod.PING.descriptor(), PING);
+    assertTrue(response instanceof RpcRequests.ErrorResponse);
+    assertEquals(0, ((RpcRequests.ErrorResponse) response).getErrorCode());
   }
 
   @Test
@@ -165,8 +167,8 @@ final class RaftTransportTest {
     }
   }
 
-  private static LeaseBook book() {
-    return new LeaseBook(LeaseRules.ofElectionMillis(60_000), Moment::now);
+  private static LeaderLeaseTracker book() {
+    return new LeaderLeaseTracker(LeaseRules.ofElectionMillis(60_000), ClockReading::now);
   }
 
   @Test

@@ -14,14 +14,14 @@ import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.Rename;
 import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.Unlink;
-import io.skerry.metadata.group.RootDirectory;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rpc.Failure;
-import io.skerry.metadata.rpc.Glance;
-import io.skerry.metadata.rpc.MayWait;
-import io.skerry.metadata.rpc.Translation;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.EventLoopStat;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
@@ -51,7 +51,7 @@ final class P5ReadHandleTest {
       new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
   private final KeyRing keys = new KeyRing(master);
   private final List<Secret> macs = List.of(secret(1), secret(2));
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private long millis = 1_000_000;
   private final ReadHandles handles =
       new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION);
@@ -64,12 +64,12 @@ final class P5ReadHandleTest {
 
   @BeforeEach
   void makeFile() {
-    scene.directory(ALICE, "open", 0755);
-    scene.file(ALICE, "open/file", 0644);
+    fixture.directory(ALICE, "open", 0755);
+    fixture.file(ALICE, "open/file", 0644);
   }
 
   private Inode file() {
-    return scene.stat("open/file");
+    return fixture.stat("open/file");
   }
 
   private long shown(ByteString handle, String principal, InodeId inode) {
@@ -77,7 +77,7 @@ final class P5ReadHandleTest {
   }
 
   private void refused(ByteString handle, String principal, InodeId inode) {
-    Failure failure = assertThrows(Failure.class, () -> shown(handle, principal, inode));
+    RpcException failure = assertThrows(RpcException.class, () -> shown(handle, principal, inode));
     assertEquals(ErrorCode.CAPABILITY_REFUSED, failure.code());
   }
 
@@ -91,7 +91,7 @@ final class P5ReadHandleTest {
     refused(handle, "user/bobby", file().id());
     refused(handle, BOBS, new InodeId(file().id().value() + 1));
     ReadHandles.Shown elsewhere = new ReadHandles.Shown(BOBS, 2, file().id());
-    assertThrows(Failure.class, () -> handles.version(handle, elsewhere, macs));
+    assertThrows(RpcException.class, () -> handles.version(handle, elsewhere, macs));
   }
 
   @Test
@@ -100,9 +100,9 @@ final class P5ReadHandleTest {
     ReadHandles started =
         new ReadHandles(new KeyRing(master), () -> Instant.ofEpochMilli(millis), INCARNATION);
     Runnable show = () -> assertTrue(started.opened(handle, BOBS, macs).lately());
-    Glance glance = new Glance(() -> 0);
+    EventLoopStat glance = new EventLoopStat(() -> 0);
 
-    assertThrows(MayWait.Elsewhere.class, () -> glance.run(show));
+    assertThrows(BlockingPolicy.Elsewhere.class, () -> glance.run(show));
     show.run();
     glance.run(show);
   }
@@ -138,11 +138,11 @@ final class P5ReadHandleTest {
     assertEquals(file().version(), shown(old, BOBS, file().id()));
     ReadHandles.Shown shown = new ReadHandles.Shown(BOBS, Scene.NAMESPACE, file().id());
     List<Secret> later = macs.subList(1, 2);
-    assertThrows(Failure.class, () -> handles.version(old, shown, later));
+    assertThrows(RpcException.class, () -> handles.version(old, shown, later));
 
     ReadHandles restored =
         new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION + 1);
-    assertThrows(Failure.class, () -> restored.version(old, shown, macs));
+    assertThrows(RpcException.class, () -> restored.version(old, shown, macs));
   }
 
   @Test
@@ -154,10 +154,10 @@ final class P5ReadHandleTest {
     assertEquals(
         new ReadHandles.Opened(Scene.NAMESPACE, file().id(), file().version(), false, false),
         opened);
-    assertThrows(Failure.class, () -> handles.opened(handle, "user/alice", macs));
+    assertThrows(RpcException.class, () -> handles.opened(handle, "user/alice", macs));
     ReadHandles restored =
         new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION + 1);
-    assertThrows(Failure.class, () -> restored.opened(handle, BOBS, macs));
+    assertThrows(RpcException.class, () -> restored.opened(handle, BOBS, macs));
   }
 
   @Test
@@ -168,7 +168,8 @@ final class P5ReadHandleTest {
         handles.opened(handle, BOBS, macs));
     byte[] altered = handles.give(file(), BOBS, macs, LIFE).toByteArray();
     altered[0] = handle.byteAt(0);
-    assertThrows(Failure.class, () -> handles.opened(ByteString.copyFrom(altered), BOBS, macs));
+    assertThrows(
+        RpcException.class, () -> handles.opened(ByteString.copyFrom(altered), BOBS, macs));
   }
 
   @Test
@@ -197,8 +198,8 @@ final class P5ReadHandleTest {
   }
 
   private void unproven(ReadHandles.Opened opened, List<ChunkId> chunks, ByteString proof) {
-    Failure failure =
-        assertThrows(Failure.class, () -> handles.requireProven(opened, chunks, proof, macs));
+    RpcException failure =
+        assertThrows(RpcException.class, () -> handles.requireProven(opened, chunks, proof, macs));
     assertEquals(ErrorCode.CAPABILITY_REFUSED, failure.code());
   }
 
@@ -228,9 +229,9 @@ final class P5ReadHandleTest {
   private void chmod(String path, int mode) {
     OptionalInt none = OptionalInt.empty();
     OptionalLong never = OptionalLong.empty();
-    scene.done(
+    fixture.done(
         new SetAttributes(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             at(path),
             new AttributeChange(OptionalInt.of(mode), none, none, never, never, false, false)));
@@ -238,7 +239,7 @@ final class P5ReadHandleTest {
 
   private void refused(ErrorCode expected, OpenForRead query) {
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> query.answer(scene.store()));
+        assertThrows(RejectedException.class, () -> query.answer(fixture.store()));
     assertEquals(expected, refused.code());
   }
 
@@ -247,13 +248,13 @@ final class P5ReadHandleTest {
     Inode file = file();
     chmod("open", 0700);
     refused(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("open/file"), 0, 10, 0));
-    assertEquals(file.id(), held(BOB, file, 1).answer(scene.store()).inode().id());
+    assertEquals(file.id(), held(BOB, file, 1).answer(fixture.store()).inode().id());
 
     Rename away =
-        new Rename(scene.tick(), ALICE, at("open/file"), at("moved"), Rename.Over.REPLACE);
-    scene.done(away);
+        new Rename(fixture.tick(), ALICE, at("open/file"), at("moved"), Rename.Over.REPLACE);
+    fixture.done(away);
 
-    assertEquals(file.id(), held(BOB, file, 1).answer(scene.store()).inode().id());
+    assertEquals(file.id(), held(BOB, file, 1).answer(fixture.store()).inode().id());
   }
 
   @Test
@@ -264,57 +265,58 @@ final class P5ReadHandleTest {
     chmod("open/file", 0600);
 
     refused(ErrorCode.PERMISSION_DENIED, held(BOB, file, 1));
-    scene.done(new Unlink(scene.tick(), ALICE, at("open/file")));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("open/file")));
     refused(ErrorCode.STALE, held(BOB, file, 1));
-    scene.directory(ALICE, "other", 0755);
-    refused(ErrorCode.IS_A_DIRECTORY, held(BOB, scene.stat("other"), 1));
+    fixture.directory(ALICE, "other", 0755);
+    refused(ErrorCode.IS_A_DIRECTORY, held(BOB, fixture.stat("other"), 1));
   }
 
   @Test
   void handlesFollowEachOtherWhileAWayToTheFileIsOpen() throws RejectedException {
-    scene.directory(ALICE, "open/below", 0755);
-    scene.done(
-        new Rename(scene.tick(), ALICE, at("open/file"), at("open/below/f"), Rename.Over.REPLACE));
-    Inode moved = scene.stat("open/below/f");
+    fixture.directory(ALICE, "open/below", 0755);
+    fixture.done(
+        new Rename(
+            fixture.tick(), ALICE, at("open/file"), at("open/below/f"), Rename.Over.REPLACE));
+    Inode moved = fixture.stat("open/below/f");
     readsOn(BOB, moved);
 
-    for (String door : List.of("open", "open/below")) {
-      chmod(door, 0744);
-      assertEquals(0, ReadHandles.lifeMillis(scene.store(), BOB, moved));
+    for (String adapter : List.of("open", "open/below")) {
+      chmod(adapter, 0744);
+      assertEquals(0, ReadHandles.lifeMillis(fixture.store(), BOB, moved));
       refused(ErrorCode.CAPABILITY_REFUSED, byExpiredHandle(BOB, moved));
       readsOn(ALICE, moved);
-      chmod(door, 0755);
+      chmod(adapter, 0755);
     }
 
     chmod("open", 0700);
-    scene.done(new MakeLink(scene.tick(), ALICE, at("open/below/f"), at("second")));
-    readsOn(BOB, scene.stat("second"));
+    fixture.done(new MakeLink(fixture.tick(), ALICE, at("open/below/f"), at("second")));
+    readsOn(BOB, fixture.stat("second"));
   }
 
   @Test
   void noLinkLeadsRoundAClosedDoorNorRoundOneThatIsRemoved() {
     chmod("open/file", 0666);
-    scene.directory(ALICE, "bobs", 0777);
+    fixture.directory(ALICE, "bobs", 0777);
     FileTarget old = expired(file());
-    scene.done(new MakeLink(scene.tick(), BOB, old, at("bobs/in-time")));
-    scene.done(new Unlink(scene.tick(), BOB, at("bobs/in-time")));
+    fixture.done(new MakeLink(fixture.tick(), BOB, old, at("bobs/in-time")));
+    fixture.done(new Unlink(fixture.tick(), BOB, at("bobs/in-time")));
 
     chmod("open", 0700);
-    scene.rejected(
-        ErrorCode.CAPABILITY_REFUSED, new MakeLink(scene.tick(), BOB, old, at("bobs/f")));
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("open")));
+    fixture.rejected(
+        ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, old, at("bobs/f")));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("open")));
     // Who holds what has been removed gets new handles.
     FileTarget fresh =
         new FileTarget(Scene.NAMESPACE, old.base(), List.of(), false, FileTarget.Opened.LATELY);
-    scene.rejected(
-        ErrorCode.CAPABILITY_REFUSED, new MakeLink(scene.tick(), BOB, fresh, at("bobs/f")));
-    scene.rejected(
-        ErrorCode.CAPABILITY_REFUSED, new MakeLink(scene.tick(), BOB, old, at("bobs/f")));
+    fixture.rejected(
+        ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, fresh, at("bobs/f")));
+    fixture.rejected(
+        ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, old, at("bobs/f")));
   }
 
   private void readsOn(Caller caller, Inode file) throws RejectedException {
-    assertEquals(LIFE, ReadHandles.lifeMillis(scene.store(), caller, file));
-    assertEquals(file.id(), byExpiredHandle(caller, file).answer(scene.store()).inode().id());
+    assertEquals(LIFE, ReadHandles.lifeMillis(fixture.store(), caller, file));
+    assertEquals(file.id(), byExpiredHandle(caller, file).answer(fixture.store()).inode().id());
   }
 
   private static OpenForRead byExpiredHandle(Caller caller, Inode file) {
@@ -329,9 +331,9 @@ final class P5ReadHandleTest {
   void aPersonsGrantToReadEndsWithinAMinuteOfTheRightsThatItWasGivenBy() {
     long grant = grantMillis(300_000, ChunkOperation.READ, BOBS);
 
-    assertTrue(RootDirectory.TRUSTED_FOR.toMillis() + grant <= 60_000);
+    assertTrue(RootGroupCache.TRUSTED_FOR.toMillis() + grant <= 60_000);
     assertTrue(LIFE + grant <= 60_000);
-    assertTrue(Translation.STALENESS_MILLIS_MAX < LIFE, "which is taken off a handle's life");
+    assertTrue(RequestMapper.MAX_STALENESS_MILLIS < LIFE, "which is taken off a handle's life");
     assertEquals(25_000, grant);
     assertEquals(25_000, grantMillis(300_000, ChunkOperation.READ, "admin/admin"));
     assertEquals(10_000, grantMillis(10_000, ChunkOperation.READ, BOBS));
@@ -341,8 +343,10 @@ final class P5ReadHandleTest {
   }
 
   private long grantMillis(int configured, ChunkOperation operation, String principal) {
-    Grants grants = new Grants(keys, () -> Instant.ofEpochMilli(millis), INCARNATION, configured);
-    Grants.Right right = new Grants.Right(ChunkId.of(1, 1, 7), operation, principal, List.of(1));
+    CapabilityIssuer grants =
+        new CapabilityIssuer(keys, () -> Instant.ofEpochMilli(millis), INCARNATION, configured);
+    CapabilityIssuer.Right right =
+        new CapabilityIssuer.Right(ChunkId.of(1, 1, 7), operation, principal, List.of(1));
     return grants.expiresAtMillis(right) - millis;
   }
 }

@@ -6,21 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.ForgetNode;
-import io.skerry.metadata.command.cluster.MaintainNode;
+import io.skerry.metadata.command.cluster.PurgeNode;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RemoveNode;
-import io.skerry.metadata.command.cluster.SetNodeDuty;
+import io.skerry.metadata.command.cluster.SetNodeAdminState;
 import io.skerry.metadata.command.cluster.SetNodeState;
+import io.skerry.metadata.command.cluster.StartNodeMaintenance;
 import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.maintenance.repair.NodeTasks;
-import io.skerry.metadata.maintenance.repair.RepairFacts;
+import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Debt;
-import io.skerry.metadata.model.Divergence;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -45,28 +45,29 @@ import org.junit.jupiter.api.Test;
 
 /// Draining and removing nodes, and the sweeps that follow from changed memberships.
 class NodeDutyTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private Node node(int id) {
-    return scene.store().get(Node.key(id)).orElseThrow();
+    return fixture.store().get(Node.key(id)).orElseThrow();
   }
 
   private PlacementGroup group(int id) {
-    return scene.store().get(PlacementGroup.key(id)).orElseThrow();
+    return fixture.store().get(PlacementGroup.key(id)).orElseThrow();
   }
 
   private void goesDown(int id) {
-    scene.done(new SetNodeState(id, false, node(id).address(), node(id).space()));
+    fixture.done(new SetNodeState(id, false, node(id).address(), node(id).space()));
   }
 
   /// A committed chunk with copies on so many members.
-  private Chunk chunk(int copies) {
-    long session = scene.session(ALICE);
-    String path = "f" + scene.tick();
-    Inode file = scene.file(ALICE, path, 0644);
-    ChunkId id = scene.chunks(ALICE, session, 1).get(0);
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, id, 0, 10, copies)));
-    return scene.store().get(Chunk.key(id)).orElseThrow();
+  private Chunk chunk(int replicas) {
+    long session = fixture.session(ALICE);
+    String path = "f" + fixture.tick();
+    Inode file = fixture.file(ALICE, path, 0644);
+    ChunkId id = fixture.chunks(ALICE, session, 1).get(0);
+    fixture.done(
+        fixture.commit(ALICE, session, file, fixture.written(session, id, 0, 10, replicas)));
+    return fixture.store().get(Chunk.key(id)).orElseThrow();
   }
 
   /// The first member goes and the node that was none comes.
@@ -77,53 +78,55 @@ class NodeDutyTest {
     members.set(0, new Member(first, going, now.epoch() + 1));
     int fourth = 10 - now.nodes().stream().mapToInt(Integer::intValue).sum();
     members.add(new Member(fourth, coming, now.epoch() + 1));
-    scene.store().commit(100, List.of(new Change.Put(now.changed(members))));
+    fixture.store().commit(100, List.of(new Change.Put(now.changed(members))));
     return coming == State.FILLING ? fourth : first;
   }
 
   @Test
   void aDrainNeedsAsManyOtherNodesAsCopies() {
-    scene.done(new SetNodeDuty(1, Node.Duty.DRAINING));
-    scene.done(new SetNodeDuty(1, Node.Duty.DRAINING));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetNodeDuty(2, Node.Duty.DRAINING));
-    scene.done(new SetNodeDuty(1, Node.Duty.SERVING));
-    scene.done(new SetNodeDuty(2, Node.Duty.DRAINING));
-    scene.rejected(ErrorCode.NOT_FOUND, new SetNodeDuty(9, Node.Duty.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.Duty.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.Duty.DRAINING));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(2, Node.Duty.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.Duty.SERVING));
+    fixture.done(new SetNodeAdminState(2, Node.Duty.DRAINING));
+    fixture.rejected(ErrorCode.NOT_FOUND, new SetNodeAdminState(9, Node.Duty.DRAINING));
   }
 
   @Test
   void ofNodesWithTheSameChunksOneIsInMaintenance() {
     long now = 1_000_000;
     Duration hour = Duration.ofHours(1);
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new MaintainNode(1, Duration.ofDays(8), now));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new MaintainNode(1, Duration.ofSeconds(-1), now));
-    scene.rejected(ErrorCode.NOT_FOUND, new MaintainNode(9, hour, now));
-    scene.done(new MaintainNode(1, hour, now));
-    scene.done(new MaintainNode(1, hour.multipliedBy(2), now));
+    fixture.rejected(
+        ErrorCode.INVALID_ARGUMENT, new StartNodeMaintenance(1, Duration.ofDays(8), now));
+    fixture.rejected(
+        ErrorCode.INVALID_ARGUMENT, new StartNodeMaintenance(1, Duration.ofSeconds(-1), now));
+    fixture.rejected(ErrorCode.NOT_FOUND, new StartNodeMaintenance(9, hour, now));
+    fixture.done(new StartNodeMaintenance(1, hour, now));
+    fixture.done(new StartNodeMaintenance(1, hour.multipliedBy(2), now));
     assertEquals(hour, node(1).away(now + hour.toMillis()));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new MaintainNode(2, hour, now));
-    scene.done(new MaintainNode(2, hour, now + hour.multipliedBy(2).toMillis()));
-    scene.done(new SetNodeDuty(2, Node.Duty.SERVING));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new StartNodeMaintenance(2, hour, now));
+    fixture.done(new StartNodeMaintenance(2, hour, now + hour.multipliedBy(2).toMillis()));
+    fixture.done(new SetNodeAdminState(2, Node.Duty.SERVING));
     assertEquals(Duration.ZERO, node(2).away(now));
     goesDown(3);
-    scene.rejected(ErrorCode.NOT_PERMITTED, new MaintainNode(1, hour, now));
-    scene.done(new MaintainNode(3, hour, now + hour.multipliedBy(3).toMillis()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new StartNodeMaintenance(1, hour, now));
+    fixture.done(new StartNodeMaintenance(3, hour, now + hour.multipliedBy(3).toMillis()));
   }
 
   @Test
   void aNodeThatIsNeededIsRemovedOnlyWhenItIsDownAndLost() {
-    scene.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, false, List.of()));
-    scene.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, true, List.of()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, false, List.of()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, true, List.of()));
     goesDown(1);
-    scene.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, false, List.of(1)));
-    scene.done(new RemoveNode(1, true, List.of()));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new RemoveNode(1, false, List.of(1)));
+    fixture.done(new RemoveNode(1, true, List.of()));
 
     assertEquals(List.of(2, 3), group(1).nodes());
-    assertEquals(3, group(1).copies());
+    assertEquals(3, group(1).replicas());
     assertEquals(Node.Duty.REMOVED, node(1).duty());
-    scene.rejected(ErrorCode.NOT_FOUND, new RemoveNode(1, true, List.of()));
+    fixture.rejected(ErrorCode.NOT_FOUND, new RemoveNode(1, true, List.of()));
     Node again = node(1);
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.ROLE_REFUSED,
         new RegisterNode("s1", Role.STORAGE, again.place(), again.address(), again.space()));
   }
@@ -131,33 +134,34 @@ class NodeDutyTest {
   @Test
   void whatARemovedNodeOwedIsForgotten() {
     Chunk chunk = chunk(2);
-    int owing = scene.store().all(Debt.class).get(0).node();
+    int owing = fixture.store().all(MissingReplica.class).get(0).node();
     goesDown(owing);
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new ForgetNode(owing, List.of(), 10));
-    scene.done(new RemoveNode(owing, true, List.of()));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, new PurgeNode(owing, List.of(), 10));
+    fixture.done(new RemoveNode(owing, true, List.of()));
     Garbage garbage = new Garbage(chunk.id(), chunk.pg(), 0, List.of(owing));
-    scene.store().commit(100, List.of(new Change.Put(garbage)));
+    fixture.store().commit(100, List.of(new Change.Put(garbage)));
 
-    scene.done(new ForgetNode(owing, List.of(garbage), 10));
+    fixture.done(new PurgeNode(owing, List.of(garbage), 10));
 
-    assertEquals(List.of(), scene.store().all(Debt.class));
-    assertEquals(List.of(), scene.store().all(Garbage.class));
+    assertEquals(List.of(), fixture.store().all(MissingReplica.class));
+    assertEquals(List.of(), fixture.store().all(Garbage.class));
   }
 
   @Test
   void aFillingMemberOwesWhatWasCommittedBefore() {
     Chunk before = chunk(3);
     int filling = changed(before, State.LEAVING, State.FILLING);
-    RepairFacts facts = new RepairFacts(List.of(scene.store()));
+    RepairState facts = new RepairState(List.of(fixture.store()));
     Member member = group(before.pg()).member(filling).orElseThrow();
     assertFalse(facts.swept(group(before.pg()), member));
 
-    scene.done(new SweepStep(0, 100, List.of(Sweep.key(before.pg(), filling))));
-    assertEquals(List.of(), scene.store().all(Debt.class), "it has enough to do");
-    scene.done(new SweepStep(0, 100, List.of()));
+    fixture.done(new SweepStep(0, 100, List.of(Sweep.key(before.pg(), filling))));
+    assertEquals(List.of(), fixture.store().all(MissingReplica.class), "it has enough to do");
+    fixture.done(new SweepStep(0, 100, List.of()));
 
     assertEquals(
-        List.of(new Debt(filling, before.pg(), before.id())), scene.store().all(Debt.class));
+        List.of(new MissingReplica(filling, before.pg(), before.id())),
+        fixture.store().all(MissingReplica.class));
     assertTrue(facts.swept(group(before.pg()), member));
     assertFalse(facts.finished(group(before.pg()), member));
   }
@@ -168,9 +172,9 @@ class NodeDutyTest {
     int surplus = changed(chunk, State.SURPLUS, State.FULL);
     PlacementGroup group = group(chunk.pg());
     Member member = group.member(surplus).orElseThrow();
-    scene.done(new SweepStep(0, 100, List.of()));
-    Overlay state = new Overlay(scene.store());
-    RepairFacts facts = new RepairFacts(List.of(state));
+    fixture.done(new SweepStep(0, 100, List.of()));
+    Overlay state = new Overlay(fixture.store());
+    RepairState facts = new RepairState(List.of(state));
     GarbageRows.discard(state, chunk, 0);
     assertFalse(facts.finished(group, member), "it has the chunk still");
 
@@ -189,42 +193,42 @@ class NodeDutyTest {
     Chunk chunk = chunk(3);
     int surplus = changed(chunk, State.SURPLUS, State.FULL);
     int owing = group(chunk.pg()).full().get(2);
-    Debt debt = new Debt(owing, chunk.pg(), chunk.id());
-    scene.store().commit(101, List.of(new Change.Put(debt)));
-    scene.done(new SweepStep(0, 100, List.of()));
-    assertEquals(List.of(), scene.store().all(Garbage.class), "one full member owes it");
+    MissingReplica missingReplica = new MissingReplica(owing, chunk.pg(), chunk.id());
+    fixture.store().commit(101, List.of(new Change.Put(missingReplica)));
+    fixture.done(new SweepStep(0, 100, List.of()));
+    assertEquals(List.of(), fixture.store().all(Garbage.class), "one full member owes it");
 
-    scene.store().commit(102, List.of(new Change.Delete(debt.key())));
+    fixture.store().commit(102, List.of(new Change.Delete(missingReplica.key())));
     goesDown(owing);
-    scene.done(new SweepStep(0, 100, List.of()));
-    assertEquals(List.of(), scene.store().all(Garbage.class), "one full member is down");
+    fixture.done(new SweepStep(0, 100, List.of()));
+    assertEquals(List.of(), fixture.store().all(Garbage.class), "one full member is down");
 
-    scene.done(new SetNodeState(owing, true, node(owing).address(), node(owing).space()));
-    scene.done(new SweepStep(0, 100, List.of()));
+    fixture.done(new SetNodeState(owing, true, node(owing).address(), node(owing).space()));
+    fixture.done(new SweepStep(0, 100, List.of()));
     assertEquals(
         List.of(List.of(surplus)),
-        scene.store().all(Garbage.class).stream().map(Garbage::nodes).toList());
+        fixture.store().all(Garbage.class).stream().map(Garbage::nodes).toList());
     assertTrue(
-        new RepairFacts(List.of(scene.store())).unneeded(surplus, List.of(group(chunk.pg()))));
+        new RepairState(List.of(fixture.store())).unneeded(surplus, List.of(group(chunk.pg()))));
   }
 
   @Test
   void chunksThatWouldLoseTheirLastCopyAreCounted() {
     Chunk chunk = chunk(2);
-    RepairFacts facts = new RepairFacts(List.of(scene.store()));
+    RepairState facts = new RepairState(List.of(fixture.store()));
     List<PlacementGroup> groups = List.of(group(chunk.pg()));
     int first = group(chunk.pg()).full().get(0);
     int second = group(chunk.pg()).full().get(1);
-    assertEquals(0, facts.lastCopiesOn(first, groups));
-    Debt debt = new Debt(second, chunk.pg(), chunk.id());
-    scene.store().commit(100, List.of(new Change.Put(debt)));
+    assertEquals(0, facts.lastReplicasOn(first, groups));
+    MissingReplica missingReplica = new MissingReplica(second, chunk.pg(), chunk.id());
+    fixture.store().commit(100, List.of(new Change.Put(missingReplica)));
 
-    assertEquals(1, facts.lastCopiesOn(first, groups));
-    assertTrue(facts.owedBeside(second, groups, 10).stream().noneMatch(debt::equals));
-    List<Debt> owed = facts.owedBeside(first, groups, 10);
-    assertTrue(owed.contains(debt));
-    for (Debt paid : owed) {
-      scene.store().commit(101, List.of(new Change.Delete(paid.key())));
+    assertEquals(1, facts.lastReplicasOn(first, groups));
+    assertTrue(facts.owedBeside(second, groups, 10).stream().noneMatch(missingReplica::equals));
+    List<MissingReplica> owed = facts.owedBeside(first, groups, 10);
+    assertTrue(owed.contains(missingReplica));
+    for (MissingReplica paid : owed) {
+      fixture.store().commit(101, List.of(new Change.Delete(paid.key())));
     }
     assertEquals(List.of(), facts.stillOwed(owed));
   }
@@ -240,28 +244,29 @@ class NodeDutyTest {
       ChunkId id = new ChunkId(chunk.id().high(), chunk.id().low() + i);
       rows.add(new Change.Put(new Chunk(id, 1, chunk.pg(), 1, 1, 10, 0, 10)));
       if (i % 2 == 0) {
-        rows.add(new Change.Put(new Debt(full.get(1), chunk.pg(), id)));
+        rows.add(new Change.Put(new MissingReplica(full.get(1), chunk.pg(), id)));
       }
       if (i % 5 == 0) {
-        rows.add(new Change.Put(new Debt(full.get(2), chunk.pg(), id)));
+        rows.add(new Change.Put(new MissingReplica(full.get(2), chunk.pg(), id)));
       }
     }
-    scene.store().commit(100, rows);
-    RepairFacts byDebts = new RepairFacts(List.of(new WithoutWalksOverChunks(scene.store())));
-    assertEquals(1_000, byDebts.lastCopiesOn(full.get(0), List.of(group)));
+    fixture.store().commit(100, rows);
+    RepairState byMissingReplicas =
+        new RepairState(List.of(new WithoutWalksOverChunks(fixture.store())));
+    assertEquals(1_000, byMissingReplicas.lastReplicasOn(full.get(0), List.of(group)));
 
     differs(group, full.get(1));
-    assertEquals(2_000, byDebts.lastCopiesOn(full.get(0), List.of(group)));
+    assertEquals(2_000, byMissingReplicas.lastReplicasOn(full.get(0), List.of(group)));
 
     differs(group, full.get(2));
-    RepairFacts facts = new RepairFacts(List.of(scene.store()));
-    assertEquals(10_001, facts.lastCopiesOn(full.get(0), List.of(group)));
+    RepairState facts = new RepairState(List.of(fixture.store()));
+    assertEquals(10_001, facts.lastReplicasOn(full.get(0), List.of(group)));
   }
 
   private void differs(PlacementGroup group, int node) {
-    scene
+    fixture
         .store()
-        .commit(101, List.of(new Change.Put(new Divergence(group.id(), node, 0, true, 0, 0))));
+        .commit(101, List.of(new Change.Put(new Inconsistency(group.id(), node, 0, true, 0, 0))));
   }
 
   private record WithoutWalksOverChunks(StateReader state) implements StateReader {
@@ -282,35 +287,35 @@ class NodeDutyTest {
   void debtsOfOneGroupDoNotKeepANodeFromOthers() {
     Chunk chunk = chunk(3);
     int filling = changed(chunk, State.LEAVING, State.FILLING);
-    Debt other = new Debt(filling, chunk.pg() + 1, chunk.id());
-    scene.store().commit(200, List.of(new Change.Put(other)));
-    assertEquals(List.of(), SweepStep.busy(scene.store(), 1));
+    MissingReplica other = new MissingReplica(filling, chunk.pg() + 1, chunk.id());
+    fixture.store().commit(200, List.of(new Change.Put(other)));
+    assertEquals(List.of(), SweepStep.busy(fixture.store(), 1));
 
-    scene.done(new SweepStep(0, 100, List.of()));
-    assertEquals(List.of(Sweep.key(chunk.pg(), filling)), SweepStep.busy(scene.store(), 2));
-    assertEquals(List.of(), SweepStep.busy(scene.store(), 3));
+    fixture.done(new SweepStep(0, 100, List.of()));
+    assertEquals(List.of(Sweep.key(chunk.pg(), filling)), SweepStep.busy(fixture.store(), 2));
+    assertEquals(List.of(), SweepStep.busy(fixture.store(), 3));
   }
 
   @Test
   void aPassThatIsRepeatedPutsNoDeletionOff() {
     Chunk chunk = chunk(3);
     int surplus = changed(chunk, State.SURPLUS, State.FULL);
-    scene.done(new SweepStep(0, 100, List.of()));
-    List<Garbage> told = scene.store().all(Garbage.class);
+    fixture.done(new SweepStep(0, 100, List.of()));
+    List<Garbage> told = fixture.store().all(Garbage.class);
     Sweep again = Sweep.begin(chunk.pg(), surplus, group(chunk.pg()).epoch());
-    scene.store().commit(200, List.of(new Change.Put(again)));
+    fixture.store().commit(200, List.of(new Change.Put(again)));
 
-    scene.done(new SweepStep(5_000, 100, List.of()));
+    fixture.done(new SweepStep(5_000, 100, List.of()));
 
     assertEquals(1, told.size());
-    assertEquals(told, scene.store().all(Garbage.class));
+    assertEquals(told, fixture.store().all(Garbage.class));
   }
 
   /// A chunk that is committed to a group as it is now, without one member.
   private static ChunkId missedBy(Overlay state, int node, PlacementGroup group, int number) {
     ChunkId id = ChunkId.of(1, 1, 1_000 + number);
     state.put(new Chunk(id, 1, group.id(), group.epoch(), 1, 10, 0, 10));
-    state.put(new Debt(node, group.id(), id));
+    state.put(new MissingReplica(node, group.id(), id));
     return id;
   }
 
@@ -320,20 +325,20 @@ class NodeDutyTest {
     int filling = changed(before, State.LEAVING, State.FILLING);
     PlacementGroup group = group(before.pg());
     Member member = group.member(filling).orElseThrow();
-    scene.done(new SweepStep(0, 100, List.of()));
-    Overlay state = new Overlay(scene.store());
-    RepairFacts facts = new RepairFacts(List.of(state));
+    fixture.done(new SweepStep(0, 100, List.of()));
+    Overlay state = new Overlay(fixture.store());
+    RepairState facts = new RepairState(List.of(state));
 
     ChunkId missed = missedBy(state, filling, group, 0);
     assertFalse(facts.finished(group, member), "it lacks an old one");
-    state.delete(Debt.key(filling, group.id(), before.id()));
+    state.delete(MissingReplica.key(filling, group.id(), before.id()));
     assertTrue(facts.finished(group, member));
 
     assertFalse(facts.finished(group.changed(List.of(member)), member), "no full member has it");
     state.put(node(filling).withState(true, node(filling).address(), new Node.Space(1, 0)));
     assertFalse(facts.finished(group, member), "it has no room for it");
     state.put(node(filling));
-    state.put(new Debt(filling, group.id(), missed, true));
+    state.put(new MissingReplica(filling, group.id(), missed, true));
     assertFalse(facts.finished(group, member), "it has spoilt one");
     for (int number = 0; number < 300; number++) {
       missedBy(state, filling, group, number);
@@ -347,13 +352,13 @@ class NodeDutyTest {
     int surplus = changed(before, State.SURPLUS, State.FULL);
     PlacementGroup group = group(before.pg());
     int slow = group.full().getFirst();
-    Overlay state = new Overlay(scene.store());
+    Overlay state = new Overlay(fixture.store());
     ChunkId missed = missedBy(state, slow, group, 0);
 
     var _ = new SweepStep(0, 100, List.of()).decide(state);
-    assertTrue(new RepairFacts(List.of(state)).unneeded(surplus, List.of(group)));
+    assertTrue(new RepairState(List.of(state)).unneeded(surplus, List.of(group)));
     assertEquals(Set.of(before.id()), deletes(state, surplus));
-    state.delete(Debt.key(slow, group.id(), missed));
+    state.delete(MissingReplica.key(slow, group.id(), missed));
     assertEquals(Set.of(before.id(), missed), deletes(state, surplus));
   }
 

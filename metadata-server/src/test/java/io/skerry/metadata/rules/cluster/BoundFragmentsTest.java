@@ -6,23 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.SetNodeDuty;
+import io.skerry.metadata.command.cluster.SetNodeAdminState;
 import io.skerry.metadata.command.erasure.AddStripes;
-import io.skerry.metadata.command.erasure.DissolveStripes;
-import io.skerry.metadata.command.erasure.ReviewStripes;
+import io.skerry.metadata.command.erasure.ReconcileStripes;
+import io.skerry.metadata.command.erasure.RemoveStripes;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.model.BoundCoding;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,8 +33,8 @@ import org.junit.jupiter.api.function.Executable;
 /// stripes that are not wanted (ADR 0144). Nodes 2, 4 and 6 stand at site a, nodes 1, 3 and 5 at b,
 /// node 7 at c.
 class BoundFragmentsTest {
-  private static final Coding CODING = new Coding(2, 1);
-  private static final SiteCopies HERE = SiteCopies.parse("a=2");
+  private static final ErasureScheme CODING = new ErasureScheme(2, 1);
+  private static final SiteReplicas HERE = SiteReplicas.parse("a=2");
   private static final List<Integer> AT_A = List.of(2, 4, 6);
 
   private final Overlay state = new Overlay(new Scene().store());
@@ -48,7 +48,7 @@ class BoundFragmentsTest {
     }
     state.put(new Counter(Counter.Kind.PLACEMENT_GROUP, 0, 2));
     state.put(state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow().withSites(HERE, 1));
-    run(new AddStripes(List.of(AT_A), BoundCoding.of(CODING, HERE)));
+    run(new AddStripes(List.of(AT_A), SiteErasureCoding.of(CODING, HERE)));
     run(new AddStripes(List.of(List.of(1, 2, 7)), Optional.empty()));
   }
 
@@ -56,7 +56,7 @@ class BoundFragmentsTest {
     var _ = command.decide(state);
   }
 
-  private void code(Optional<Coding> coding) throws RejectedException {
+  private void code(Optional<ErasureScheme> coding) throws RejectedException {
     run(
         NamespaceUpdates.coding(
             Scene.ADMIN, "demo", coding.map(it -> new Namespace.CodingRule(it, 60))));
@@ -67,16 +67,16 @@ class BoundFragmentsTest {
         NamespaceUpdates.of(
             Scene.ADMIN,
             name,
-            NamespaceUpdate.builder().sites(SiteCopies.parse(sites)).minReplicas(1)));
+            NamespaceUpdate.builder().sites(SiteReplicas.parse(sites)).minReplicas(1)));
   }
 
-  private List<Integer> chosen(SiteCopies sites, long seed) {
+  private List<Integer> chosen(SiteReplicas sites, long seed) {
     return Stripes.choose(state.clusterMap(), Stripes.Kind.of(CODING, sites), seed, AT_A).stream()
         .map(group -> group.full().getFirst())
         .toList();
   }
 
-  private List<String> sitesOfFragments() {
+  private List<String> sitesOfShards() {
     return state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
         .filter(PlacementGroup::striped)
         .map(group -> group.sites().toString())
@@ -93,8 +93,8 @@ class BoundFragmentsTest {
   void nobodyGetsAStripeOfOtherSites() {
     for (int seed = 0; seed < 20; seed++) {
       assertEquals(AT_A, chosen(HERE, seed));
-      assertEquals(List.of(1, 2, 7), chosen(SiteCopies.ANYWHERE, seed));
-      assertEquals(List.of(), chosen(SiteCopies.parse("b=2"), seed));
+      assertEquals(List.of(1, 2, 7), chosen(SiteReplicas.ANYWHERE, seed));
+      assertEquals(List.of(), chosen(SiteReplicas.parse("b=2"), seed));
     }
   }
 
@@ -102,25 +102,25 @@ class BoundFragmentsTest {
   void fragmentsGoWithTheirNamespaceAndCloseItsSitesUntilTheyAreThere() throws RejectedException {
     move("demo", "b=2");
 
-    assertEquals(List.of("b=1", "anywhere"), sitesOfFragments());
-    assertRefused("moving", () -> SiteRules.requireArrived(state, SiteCopies.parse("b=2")));
-    run(new AddStripes(List.of(AT_A), BoundCoding.of(CODING, HERE))); // planned before
-    assertEquals(List.of("b=1", "anywhere"), sitesOfFragments());
+    assertEquals(List.of("b=1", "anywhere"), sitesOfShards());
+    assertRefused("moving", () -> SiteRules.requireArrived(state, SiteReplicas.parse("b=2")));
+    run(new AddStripes(List.of(AT_A), SiteErasureCoding.of(CODING, HERE))); // planned before
+    assertEquals(List.of("b=1", "anywhere"), sitesOfShards());
   }
 
   @Test
   void fragmentsDoNotGoWithANamespaceThatHasOneCopyAtTheirSite() throws RejectedException {
-    state.put(Scene.adoption(1).namespaces().getLast().withSites(SiteCopies.parse("a=1"), 1));
+    state.put(Scene.adoption(1).namespaces().getLast().withSites(SiteReplicas.parse("a=1"), 1));
 
     move("elsewhere", "b=1");
 
-    assertEquals(List.of("a=1", "anywhere"), sitesOfFragments());
+    assertEquals(List.of("a=1", "anywhere"), sitesOfShards());
   }
 
   @Test
   void sitesAndDrainsThatLeaveAFragmentWithoutANodeAreRefused() {
     assertRefused(
-        "bound to a=3; add a node at a", () -> run(new SetNodeDuty(6, Node.Duty.DRAINING)));
+        "bound to a=3; add a node at a", () -> run(new SetNodeAdminState(6, Node.Duty.DRAINING)));
     assertRefused("needs 3, one for each fragment", () -> move("demo", "c=1"));
   }
 
@@ -131,29 +131,29 @@ class BoundFragmentsTest {
 
     code(Optional.empty());
     move("demo", "a=1,b=1");
-    assertRefused("rs-4-2 would lie at a=3,b=3", () -> code(Optional.of(new Coding(4, 2))));
-    code(Optional.of(new Coding(3, 3)));
+    assertRefused("rs-4-2 would lie at a=3,b=3", () -> code(Optional.of(new ErasureScheme(4, 2))));
+    code(Optional.of(new ErasureScheme(3, 3)));
   }
 
   @Test
   void onlyAStripeThatWasClosedAllTheTimeIsDissolved() throws RejectedException {
-    run(new DissolveStripes(stripes()));
+    run(new RemoveStripes(stripes()));
     assertEquals(2, stripes().size(), "open");
-    run(new ReviewStripes());
+    run(new ReconcileStripes());
     assertEquals(List.of(), chosen(HERE, 0));
     List<List<PlacementGroup>> counted = stripes();
 
     code(Optional.of(CODING));
-    run(new ReviewStripes());
+    run(new ReconcileStripes());
     assertEquals(AT_A, chosen(HERE, 0));
     code(Optional.empty());
-    run(new ReviewStripes());
-    run(new DissolveStripes(counted));
-    assertEquals(List.of("a=1"), sitesOfFragments());
+    run(new ReconcileStripes());
+    run(new RemoveStripes(counted));
+    assertEquals(List.of("a=1"), sitesOfShards());
 
-    run(new DissolveStripes(stripes()));
-    assertEquals(List.of(), sitesOfFragments());
-    run(new SetNodeDuty(6, Node.Duty.DRAINING));
+    run(new RemoveStripes(stripes()));
+    assertEquals(List.of(), sitesOfShards());
+    run(new SetNodeAdminState(6, Node.Duty.DRAINING));
     move("demo", "c=1");
   }
 

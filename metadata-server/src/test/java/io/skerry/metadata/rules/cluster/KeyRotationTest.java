@@ -13,29 +13,29 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.cluster.AdoptRoot;
 import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.fs.OpenForWrite;
-import io.skerry.metadata.command.keys.DropFormerKeys;
+import io.skerry.metadata.command.keys.DropRetiredKeys;
 import io.skerry.metadata.command.keys.EraseNamespaceKeys;
 import io.skerry.metadata.command.keys.RotateMasterKey;
 import io.skerry.metadata.command.keys.RotateNamespaceKey;
 import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.FormerKey;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.MasterKeyUse;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.WrappedKey;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.metadata.security.KeyGoneException;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.security.KeyUnavailableException;
 import io.skerry.metadata.security.MasterKey;
 import io.skerry.metadata.security.SecretFiles;
 import io.skerry.metadata.state.MemoryStore;
@@ -109,7 +109,7 @@ class KeyRotationTest {
   private void follow() {
     keys.follow(
         root.all(Namespace.class),
-        root.all(FormerKey.class),
+        root.all(RetiredKey.class),
         root.all(Secret.class),
         MasterKeys.version(root));
   }
@@ -145,11 +145,12 @@ class KeyRotationTest {
 
     assertArrayEquals(clear, keys.open(before, demo()));
     FileKey after = before.withWrapped(new WrappedKey(2, keys.rewrap(before, demo()).get()));
-    done(new DropFormerKeys(1, 2));
+    done(new DropRetiredKeys(1, 2));
     follow();
-    assertEquals(List.of(), root.all(FormerKey.class));
+    assertEquals(List.of(), root.all(RetiredKey.class));
     assertArrayEquals(clear, keys.open(after, demo()));
-    KeyGoneException gone = assertThrows(KeyGoneException.class, () -> keys.open(before, demo()));
+    KeyUnavailableException gone =
+        assertThrows(KeyUnavailableException.class, () -> keys.open(before, demo()));
     assertTrue(!gone.destroyed(), "a server that is behind asks again");
   }
 
@@ -164,16 +165,18 @@ class KeyRotationTest {
     done(new EraseNamespaceKeys(ADMIN, "demo", "demo"));
     follow();
 
-    assertTrue(root.all(FormerKey.class).stream().allMatch(FormerKey::destroyed));
-    assertTrue(assertThrows(KeyGoneException.class, () -> keys.open(lost, demo())).destroyed());
-    assertTrue(assertThrows(KeyGoneException.class, this::fileKey).destroyed());
+    assertTrue(root.all(RetiredKey.class).stream().allMatch(RetiredKey::destroyed));
+    assertTrue(
+        assertThrows(KeyUnavailableException.class, () -> keys.open(lost, demo())).destroyed());
+    assertTrue(assertThrows(KeyUnavailableException.class, this::fileKey).destroyed());
     done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
     follow();
     FileKey fresh = fileKey();
     assertEquals(3, fresh.wrapped().version());
     assertEquals(32, keys.open(fresh, demo()).length);
     assertEquals(Optional.empty(), keys.rewrap(lost, demo()));
-    assertTrue(assertThrows(KeyGoneException.class, () -> keys.open(lost, demo())).destroyed());
+    assertTrue(
+        assertThrows(KeyUnavailableException.class, () -> keys.open(lost, demo())).destroyed());
   }
 
   @Test
@@ -183,7 +186,7 @@ class KeyRotationTest {
     byte[] clear = keys.open(file, demo());
     WrappedKey early = newKey();
     keys = new KeyRing(store(FIRST, SECOND));
-    MasterKeyUse use = new MasterKeyUse(2, SECOND.name(), 5);
+    ActiveMasterKey use = new ActiveMasterKey(2, SECOND.name(), 5);
     rejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, use, NOTHING));
 
     done(new RotateMasterKey(ADMIN, use, rewrapped()));
@@ -201,7 +204,7 @@ class KeyRotationTest {
     List<byte[]> all = new ArrayList<>();
     root.all(Secret.class).forEach(row -> all.add(row.wrapped()));
     root.all(Namespace.class).forEach(row -> all.add(row.wrappedKey()));
-    root.all(FormerKey.class).forEach(row -> all.add(row.wrapped()));
+    root.all(RetiredKey.class).forEach(row -> all.add(row.wrapped()));
     MasterKey present = keys.master(root.all(Secret.class));
     MasterKey newest = keys.newestMaster();
     return all.stream()
@@ -210,45 +213,45 @@ class KeyRotationTest {
   }
 
   /// The data group's side: what group 0 says of the namespace.
-  private static void adopt(Scene scene, Namespace anew) {
-    AdoptRoot now = Scene.adoption(1);
-    scene.done(new AdoptRoot(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew)));
+  private static void adopt(Scene fixture, Namespace anew) {
+    ImportClusterMap now = Scene.adoption(1);
+    fixture.done(new ImportClusterMap(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew)));
   }
 
   @Test
   void nothingIsWrittenUnderAKeyThatWasDestroyed() {
-    Scene scene = new Scene();
-    Inode file = scene.file(ALICE, "f", 0644);
-    long session = scene.session(ALICE);
-    List<ChunkId> chunks = scene.chunks(ALICE, session, 2);
+    Scene fixture = new Scene();
+    Inode file = fixture.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    List<ChunkId> chunks = fixture.chunks(ALICE, session, 2);
     Namespace demo = Scene.adoption(1).namespaces().get(0);
 
-    adopt(scene, demo.withKey(new byte[0], 1));
-    adopt(scene, demo.withKey(new byte[40], 2));
+    adopt(fixture, demo.withKey(new byte[0], 1));
+    adopt(fixture, demo.withKey(new byte[40], 2));
 
-    NewChunk first = scene.written(session, chunks.get(0), 0, 10, 3);
-    scene.rejected(ErrorCode.KEY_DESTROYED, scene.commit(ALICE, session, file, first));
-    ChunkDemand none = new ChunkDemand(session, 0, 0, List.of(), 0);
-    scene.done(new OpenForWrite(scene.tick(), ALICE, Scene.at("f"), scene.key(), none));
-    assertEquals(1, scene.store().all(FileKey.class).size(), "the lost key went");
-    scene.done(scene.commit(ALICE, session, scene.stat("f"), first));
+    NewChunk first = fixture.written(session, chunks.get(0), 0, 10, 3);
+    fixture.rejected(ErrorCode.KEY_DESTROYED, fixture.commit(ALICE, session, file, first));
+    AllocationRequest none = new AllocationRequest(session, 0, 0, List.of(), 0);
+    fixture.done(new OpenForWrite(fixture.tick(), ALICE, Scene.at("f"), fixture.key(), none));
+    assertEquals(1, fixture.store().all(FileKey.class).size(), "the lost key went");
+    fixture.done(fixture.commit(ALICE, session, fixture.stat("f"), first));
   }
 
   @Test
   void aFileKeyFromBeforeARotationIsAskedForAgain() {
-    Scene scene = new Scene();
-    adopt(scene, Scene.adoption(1).namespaces().get(0).withKey(new byte[40], 2));
+    Scene fixture = new Scene();
+    adopt(fixture, Scene.adoption(1).namespaces().get(0).withKey(new byte[40], 2));
     Command late =
         new CreateFile(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             Scene.at("f"),
             Mode.of(0644),
-            new CreateFile.Empty(Scene.KEY, new ChunkDemand(0, 0, 0, List.of(), 0)));
+            new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0)));
 
-    Outcome.Rejected refusal = assertInstanceOf(Outcome.Rejected.class, scene.run(late));
+    Outcome.Rejected refusal = assertInstanceOf(Outcome.Rejected.class, fixture.run(late));
 
     assertEquals(ErrorCode.RETRY, refusal.code());
-    assertEquals(List.of(), scene.store().all(FileKey.class));
+    assertEquals(List.of(), fixture.store().all(FileKey.class));
   }
 }

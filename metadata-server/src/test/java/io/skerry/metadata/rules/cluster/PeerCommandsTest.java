@@ -11,8 +11,8 @@ import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.cluster.CompletePeerRemoval;
 import io.skerry.metadata.command.cluster.FinalizeUpgrade;
-import io.skerry.metadata.command.cluster.ForgetPeer;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RegisterPeer;
 import io.skerry.metadata.command.cluster.RemovePeer;
@@ -74,7 +74,7 @@ class PeerCommandsTest {
   }
 
   private static RemovePeer remove(String name, String... up) {
-    return new RemovePeer(ADMIN, name, false, new Electorate(List.of(up), List.of(up)));
+    return new RemovePeer(ADMIN, name, false, new VoterLiveness(List.of(up), List.of(up)));
   }
 
   private Peer.State state(String name) {
@@ -103,8 +103,8 @@ class PeerCommandsTest {
     assertEquals(Peer.State.SERVING, state("m4"));
     done(new RegisterPeer("m4", new Node.Place("b", "r9"), "h:9404", "h:9700", false));
     assertEquals("b", root.get(Peer.key("m4")).orElseThrow().place().site());
-    String why = rejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9999"));
-    assertTrue(why.contains("h:9404"), why);
+    String reason = rejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9999"));
+    assertTrue(reason.contains("h:9404"), reason);
     rejected(ErrorCode.ALREADY_EXISTS, register("m5", "h:9404"));
     rejected(ErrorCode.ALREADY_EXISTS, register("m5", "h:9401"));
   }
@@ -123,19 +123,19 @@ class PeerCommandsTest {
   @Test
   void leavingEndsOnceItIsOutOfEveryGroupAndNeitherNameNorAddressComesBack() {
     seed(3);
-    rejected(ErrorCode.NOT_PERMITTED, new ForgetPeer("m1"));
+    rejected(ErrorCode.NOT_PERMITTED, new CompletePeerRemoval("m1"));
     done(remove("m1", "m1", "m2", "m3"));
     assertEquals(Peer.State.LEAVING, state("m1"));
     done(remove("m1", "m2", "m3")); // asked again while it leaves, though it has stopped by now
     done(register("m1", "h:9401"));
     assertEquals(Peer.State.LEAVING, state("m1"));
-    done(new ForgetPeer("m1"));
-    done(new ForgetPeer("m1"));
+    done(new CompletePeerRemoval("m1"));
+    done(new CompletePeerRemoval("m1"));
     assertEquals(Peer.State.REMOVED, state("m1"));
     rejected(ErrorCode.NOT_FOUND, remove("m1", "m2", "m3"));
     rejected(ErrorCode.ROLE_REFUSED, register("m1", "h:9401"));
-    String why = rejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9401"));
-    assertTrue(why.contains("another port"), why);
+    String reason = rejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9401"));
+    assertTrue(reason.contains("another port"), reason);
     byte[] hash = new byte[32];
     rejected(ErrorCode.ALREADY_EXISTS, new CreateToken(ADMIN, hash, Role.METADATA, "m1", PLACE, 1));
     done(new CreateToken(ADMIN, hash, Role.METADATA, "m4", PLACE, 1));
@@ -145,23 +145,23 @@ class PeerCommandsTest {
   @Test
   void noneMayGoWithoutWhomTooFewAnswer() {
     seed(3);
-    String why = rejected(ErrorCode.NOT_PERMITTED, remove("m1", "m1", "m2"));
-    assertTrue(why.contains("2 must answer"), why);
-    why = rejected(ErrorCode.NOT_PERMITTED, remove("m3", "m1", "m2"));
-    assertTrue(why.contains("--lost"), why);
+    String reason = rejected(ErrorCode.NOT_PERMITTED, remove("m1", "m1", "m2"));
+    assertTrue(reason.contains("2 must answer"), reason);
+    reason = rejected(ErrorCode.NOT_PERMITTED, remove("m3", "m1", "m2"));
+    assertTrue(reason.contains("--lost"), reason);
     done(
         new RemovePeer(
-            ADMIN, "m3", true, new Electorate(List.of("m1", "m2"), List.of("m1", "m2", "m3"))));
+            ADMIN, "m3", true, new VoterLiveness(List.of("m1", "m2"), List.of("m1", "m2", "m3"))));
     done(remove("m2", "m1", "m2"));
-    why = rejected(ErrorCode.NOT_PERMITTED, remove("m1", "m1"));
-    assertTrue(why.contains("last metadata server"), why);
+    reason = rejected(ErrorCode.NOT_PERMITTED, remove("m1", "m1"));
+    assertTrue(reason.contains("last metadata server"), reason);
   }
 
   @Test
   void whoDoesNotVoteYetReplacesNobody() {
     seed(1);
     done(register("m2", "h:9402"));
-    Electorate joining = new Electorate(List.of("m1", "m2"), List.of("m1"));
+    VoterLiveness joining = new VoterLiveness(List.of("m1", "m2"), List.of("m1"));
     rejected(ErrorCode.NOT_PERMITTED, new RemovePeer(ADMIN, "m1", false, joining));
     done(remove("m1", "m1", "m2"));
   }
@@ -169,7 +169,7 @@ class PeerCommandsTest {
   @Test
   void onlyAdministratorsRemove() {
     seed(3);
-    Electorate all = new Electorate(List.of("m1", "m2", "m3"), List.of("m2", "m3"));
+    VoterLiveness all = new VoterLiveness(List.of("m1", "m2", "m3"), List.of("m2", "m3"));
     rejected(ErrorCode.NOT_PERMITTED, new RemovePeer(ALICE, "m1", false, all));
   }
 
@@ -196,16 +196,16 @@ class PeerCommandsTest {
     assertEquals(Peer.State.LEARNING, state("m1"));
     done(remove("m1", "m1")); // nobody needs it
     rejected(ErrorCode.NOT_FOUND, vote("m9", true));
-    Electorate all = new Electorate(List.of("m2", "m3"), List.of("m2", "m3"));
+    VoterLiveness all = new VoterLiveness(List.of("m2", "m3"), List.of("m2", "m3"));
     rejected(ErrorCode.NOT_PERMITTED, new SetPeerVote(ALICE, "m2", false, all));
   }
 
   private static SetPeerVote vote(String name, boolean votes, String... up) {
-    return new SetPeerVote(ADMIN, name, votes, new Electorate(List.of(up), List.of(up)));
+    return new SetPeerVote(ADMIN, name, votes, new VoterLiveness(List.of(up), List.of(up)));
   }
 
   private static CreateNamespace withOwnGroup(String name, String... up) {
-    Optional<Electorate> seen = Optional.of(new Electorate(List.of(up), List.of(up)));
+    Optional<VoterLiveness> seen = Optional.of(new VoterLiveness(List.of(up), List.of(up)));
     return new CreateNamespace(
         ADMIN, name, "", "", 0, new Namespace.Policy(0, 0, 0, 0), Scene.KEY, seen);
   }
@@ -216,7 +216,7 @@ class PeerCommandsTest {
         ADMIN,
         List.of("lake"),
         NamespaceUpdate.builder().voters(List.of(names)).build(),
-        new Electorate(up, up));
+        new VoterLiveness(up, up));
   }
 
   @Test
@@ -237,7 +237,7 @@ class PeerCommandsTest {
     done(new Bootstrap("home", 7, FormatLevel.NEWEST, 2, List.of(), "admin"));
     seed(3);
     rejected(ErrorCode.NOT_PERMITTED, withOwnGroup("lake", "m1"));
-    for (int id = 1; id <= MetadataGroups.OWN_MAX; id++) {
+    for (int id = 1; id <= MetadataGroups.MAX_OWN; id++) {
       done(withOwnGroup("n" + id, "m1", "m2"));
       assertEquals(2 + id, root.get(Namespace.key(id)).orElseThrow().group());
     }

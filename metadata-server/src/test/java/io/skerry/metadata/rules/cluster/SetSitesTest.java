@@ -10,15 +10,15 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Nobody's contents get into placement groups that still write to a site that is not theirs.
 class SetSitesTest {
-  private static final SiteCopies HERE = SiteCopies.parse("a=2");
-  private static final SiteCopies THERE = SiteCopies.parse("b=2");
+  private static final SiteReplicas HERE = SiteReplicas.parse("a=2");
+  private static final SiteReplicas THERE = SiteReplicas.parse("b=2");
 
   private final Overlay state = new Overlay(new Scene().store());
   private final UpdateNamespace move =

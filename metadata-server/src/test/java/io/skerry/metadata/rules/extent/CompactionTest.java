@@ -7,20 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.cluster.AdoptRoot;
+import io.skerry.metadata.command.cluster.ImportClusterMap;
+import io.skerry.metadata.command.compaction.AdvanceCompactionCandidate;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
-import io.skerry.metadata.command.compaction.SettleFragmented;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.OpenForWrite;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Fragmented;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -40,34 +40,34 @@ final class CompactionTest {
   private static final int CHUNK = 16 << 20;
   private static final int PAGE = 4_096;
 
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private Inode file;
   private long session;
   private long worker;
 
   @BeforeEach
   void makeFile() {
-    file = scene.file(ALICE, "f", 0640);
-    session = scene.session(ALICE);
-    worker = scene.session(WORKER);
+    file = fixture.file(ALICE, "f", 0640);
+    session = fixture.session(ALICE);
+    worker = fixture.session(WORKER);
   }
 
   private void write(long offset, int length) {
-    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
-    scene.done(
-        scene.commit(ALICE, session, file, scene.written(session, chunk, offset, length, 3)));
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
+    fixture.done(
+        fixture.commit(ALICE, session, file, fixture.written(session, chunk, offset, length, 3)));
   }
 
   private List<Extent> extents() {
-    return scene.store().scan(Extent.of(NAMESPACE, file.id()), 1 << 20);
+    return fixture.store().scan(Extent.of(NAMESPACE, file.id()), 1 << 20);
   }
 
-  private List<Fragmented> marks() {
-    return scene.store().all(Fragmented.class);
+  private List<CompactionCandidate> marks() {
+    return fixture.store().all(CompactionCandidate.class);
   }
 
   private long deadBytes() {
-    return scene.store().all(Chunk.class).stream()
+    return fixture.store().all(Chunk.class).stream()
         .mapToLong(chunk -> chunk.length() - chunk.liveBytes())
         .sum();
   }
@@ -79,31 +79,31 @@ final class CompactionTest {
     long written = 0;
     for (int step = 0; !marks().isEmpty(); step++) {
       assertTrue(step < 1_000, "no end: " + marks());
-      Fragmented mark = marks().get(0);
-      Stretch.Look look = Stretch.look(scene.store(), mark, CHUNK);
+      CompactionCandidate mark = marks().get(0);
+      CompactionRange.Look look = CompactionRange.look(fixture.store(), mark, CHUNK);
       if (look.found().isPresent()) {
-        Stretch stretch = look.found().get();
-        scene.done(replacing(stretch.extents(), (int) (stretch.end() - stretch.start())));
+        CompactionRange stretch = look.found().get();
+        fixture.done(replacing(stretch.extents(), (int) (stretch.end() - stretch.start())));
         written += stretch.end() - stretch.start();
       } else {
-        scene.done(new SettleFragmented(mark, look.next()));
+        fixture.done(new AdvanceCompactionCandidate(mark, look.next()));
       }
     }
     return written;
   }
 
   private ReplaceExtents replacing(List<Extent> extents, int length) {
-    ChunkId chunk = scene.chunks(WORKER, worker, 1).get(0);
+    ChunkId chunk = fixture.chunks(WORKER, worker, 1).get(0);
     long offset = extents.get(0).offset();
     return new ReplaceExtents(
-        scene.tick(),
+        fixture.tick(),
         WORKER,
         worker,
         NAMESPACE,
         file.id(),
         extents,
         file.fileKey(),
-        scene.written(worker, chunk, offset, length, 3));
+        fixture.written(worker, chunk, offset, length, 3));
   }
 
   @Test
@@ -118,14 +118,14 @@ final class CompactionTest {
       write(random.nextInt((int) (bytes / PAGE)) * (long) PAGE, PAGE);
     }
     assertTrue(extents().size() > 2_500, () -> extents().size() + " extents");
-    Inode before = scene.stat("f");
+    Inode before = fixture.stat("f");
 
     long written = compact();
 
     assertTrue(extents().size() <= 20, () -> extents().size() + " extents are left");
     assertTrue(written <= bytes, written + " bytes written for a file of " + bytes);
     assertTrue(deadBytes() < 1 << 20, () -> deadBytes() + " dead bytes are left");
-    Inode after = scene.stat("f");
+    Inode after = fixture.stat("f");
     assertEquals(before.withExtras(after.extras()), after, "nobody can see it");
     assertTrue(after.extras().layout() > 0, "but who has the extents loads them again");
   }
@@ -150,7 +150,7 @@ final class CompactionTest {
   @Test
   void whatIsLeftOfAMostlyDeadChunkIsWrittenAgain() {
     write(0, CHUNK);
-    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 1 << 20));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
     assertEquals(1, marks().size());
 
     assertEquals(1 << 20, compact());
@@ -160,8 +160,8 @@ final class CompactionTest {
   @Test
   void whatCloneAndFileShareIsNotWrittenForOneOfThem() {
     write(0, CHUNK);
-    scene.done(new CloneFile(scene.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
-    scene.done(new Truncate(scene.tick(), ALICE, at("f"), 1 << 20));
+    fixture.done(new CloneFile(fixture.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
 
     assertEquals(0, compact());
   }
@@ -182,34 +182,41 @@ final class CompactionTest {
     write(30, 10);
     List<Extent> seen = extents();
     List<Extent> run = seen.subList(0, 2);
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(seen, 40));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(run, 19));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, replacing(List.of(), 20, run.get(0)));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(seen, 40));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(run, 19));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(List.of(), 20, run.get(0)));
 
     write(5, 2);
-    scene.rejected(ErrorCode.VERSION_CONFLICT, replacing(run, 20));
+    fixture.rejected(ErrorCode.VERSION_CONFLICT, replacing(run, 20));
 
     List<Extent> now = extents();
     List<Extent> hidden = new ArrayList<>(now.subList(0, 4));
     hidden.remove(1);
-    scene.rejected(ErrorCode.VERSION_CONFLICT, replacing(hidden, 20));
-    scene.done(replacing(now.subList(0, 4), 20));
+    fixture.rejected(ErrorCode.VERSION_CONFLICT, replacing(hidden, 20));
+    fixture.done(replacing(now.subList(0, 4), 20));
     assertEquals(2, extents().size());
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
-    scene.rejected(ErrorCode.STALE, replacing(now.subList(0, 4), 20));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    fixture.rejected(ErrorCode.STALE, replacing(now.subList(0, 4), 20));
   }
 
   @Test
   void aWorkerScattersNoBytes() {
     write(0, 10);
-    ChunkId id = scene.chunks(WORKER, worker, 1).get(0);
+    ChunkId id = fixture.chunks(WORKER, worker, 1).get(0);
     NewChunk chunk =
-        scene.written(worker, id, 0, 10, 3).withJumps(List.of(new NewChunk.Jump(5, 50)));
+        fixture.written(worker, id, 0, 10, 3).withJumps(List.of(new NewChunk.Jump(5, 50)));
 
-    scene.rejected(
+    fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
         new ReplaceExtents(
-            scene.tick(), WORKER, worker, NAMESPACE, file.id(), extents(), file.fileKey(), chunk));
+            fixture.tick(),
+            WORKER,
+            worker,
+            NAMESPACE,
+            file.id(),
+            extents(),
+            file.fileKey(),
+            chunk));
   }
 
   private ReplaceExtents replacing(List<Extent> none, int length, Extent like) {
@@ -223,18 +230,18 @@ final class CompactionTest {
     for (int i = 0; i < 20; i++) {
       write((long) i * PAGE, PAGE);
     }
-    long now = scene.nowMillis();
-    Fragmented crowded =
-        new Fragmented(NAMESPACE, file.id(), 0, Fragmentation.PIECES_MANY + 1, now);
-    scene.store().commit(scene.store().appliedIndex() + 1, List.of(new Change.Put(crowded)));
-    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
-    NewChunk more = scene.written(session, chunk, 1 << 20, PAGE, 3);
+    long now = fixture.nowMillis();
+    CompactionCandidate crowded =
+        new CompactionCandidate(NAMESPACE, file.id(), 0, Fragmentation.PIECES_MANY + 1, now);
+    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(crowded)));
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
+    NewChunk more = fixture.written(session, chunk, 1 << 20, PAGE, 3);
 
-    scene.rejected(ErrorCode.RETRY, scene.commit(ALICE, session, file, more));
-    while (scene.nowMillis() < now + 50) {
-      scene.tick();
+    fixture.rejected(ErrorCode.RETRY, fixture.commit(ALICE, session, file, more));
+    while (fixture.nowMillis() < now + 50) {
+      fixture.tick();
     }
-    scene.done(scene.commit(ALICE, session, file, more));
+    fixture.done(fixture.commit(ALICE, session, file, more));
   }
 
   @Test
@@ -243,8 +250,8 @@ final class CompactionTest {
       write((long) i * PAGE, PAGE);
     }
     assertEquals(1, marks().size());
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
-    while (scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    while (fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
         == 1) {
       // in steps
     }
@@ -260,9 +267,9 @@ final class CompactionTest {
     assertEquals(1, marks().size());
     adoptKey(new byte[0], 1);
     adoptKey(new byte[40], 2);
-    ChunkDemand none = new ChunkDemand(session, 0, 7, List.of(), 0);
-    scene.done(new OpenForWrite(scene.tick(), ALICE, at("f"), scene.key(), none));
-    file = scene.stat("f");
+    AllocationRequest none = new AllocationRequest(session, 0, 7, List.of(), 0);
+    fixture.done(new OpenForWrite(fixture.tick(), ALICE, at("f"), fixture.key(), none));
+    file = fixture.stat("f");
     for (int i = 64; i < 100; i++) {
       write((long) i * PAGE, PAGE);
     }
@@ -271,8 +278,9 @@ final class CompactionTest {
   }
 
   private void adoptKey(byte[] key, int version) {
-    Namespace demo = scene.store().get(Namespace.key(NAMESPACE)).orElseThrow();
+    Namespace demo = fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow();
     List<Namespace> changed = List.of(demo.withKey(key, version));
-    scene.done(new AdoptRoot(5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), changed));
+    fixture.done(
+        new ImportClusterMap(5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), changed));
   }
 }

@@ -20,9 +20,9 @@ class ExtentSearchTest {
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void amongPiecesAndHolesOfEverySize(long seed) {
     Random random = new Random(seed);
-    Scene scene = new Scene();
-    Inode file = scene.file(ALICE, "f", 0644);
-    Overlay state = new Overlay(scene.store());
+    Scene fixture = new Scene();
+    Inode file = fixture.file(ALICE, "f", 0644);
+    Overlay state = new Overlay(fixture.store());
     List<Extent> all = new ArrayList<>();
     long end = 0;
     while (all.size() < 500) {

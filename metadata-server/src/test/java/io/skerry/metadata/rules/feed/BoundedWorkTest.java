@@ -23,7 +23,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 /// Everybody waits while a command is executed: none reads a number of rows that is the product of
 /// two which its sender chooses. A row that is asked for by its key counts once for each batch.
 class BoundedWorkTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
   private long rows;
   private long scans;
 
@@ -52,12 +52,12 @@ class BoundedWorkTest {
     @Override
     public <R extends Row> Optional<R> get(RowKey<R> key) {
       rows++;
-      return scene.store().get(key);
+      return fixture.store().get(key);
     }
 
     @Override
     public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
-      List<R> found = scene.store().scan(range, limit);
+      List<R> found = fixture.store().scan(range, limit);
       rows += found.size();
       scans++;
       return found;
@@ -72,10 +72,14 @@ class BoundedWorkTest {
     NewChunk[] chunks = new NewChunk[count];
     for (int i = 0; i < count; i++) {
       chunks[i] =
-          scene.written(
-              session, scene.chunks(ALICE, session, 1).getFirst(), first + (long) i * stride, 1, 3);
+          fixture.written(
+              session,
+              fixture.chunks(ALICE, session, 1).getFirst(),
+              first + (long) i * stride,
+              1,
+              3);
     }
-    return scene.commit(ALICE, session, scene.stat("f"), chunks);
+    return fixture.commit(ALICE, session, fixture.stat("f"), chunks);
   }
 
   private static FileTarget in(InodeId directory, String name) {
@@ -84,12 +88,12 @@ class BoundedWorkTest {
 
   /// Directories below each other; answers the lowest.
   private InodeId chain(String top, int depth) {
-    InodeId at = scene.directory(ALICE, top, 0755).id();
+    InodeId at = fixture.directory(ALICE, top, 0755).id();
     for (int i = 1; i < depth; i++) {
       at =
           new InodeId(
-              scene
-                  .done(new MakeDirectory(scene.tick(), ALICE, in(at, "d"), Mode.of(0755)))
+              fixture
+                  .done(new MakeDirectory(fixture.tick(), ALICE, in(at, "d"), Mode.of(0755)))
                   .ids()
                   .get(0));
     }
@@ -98,23 +102,23 @@ class BoundedWorkTest {
 
   @Test
   void scatteredWritesIntoAFileOfManyPiecesLookAtEachAboutOnce() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    long session = scene.session(ALICE);
-    scene.done(pieces(session, 1_500, 0, 2));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    fixture.done(pieces(session, 1_500, 0, 2));
     CommitFile scattered = pieces(session, 500, 0, 6);
 
     assertInstanceOf(Outcome.Done.class, counted(scattered));
 
     assertTrue(rows < 20_000, rows + " rows");
-    scene.done(scattered);
-    assertEquals(1_500, scene.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+    fixture.done(scattered);
+    assertEquals(1_500, fixture.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
   }
 
   @Test
   void scatteredWritesDoNotPayForThoseBeforeThemInTheirBatch() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    long session = scene.session(ALICE);
-    scene.done(pieces(session, 1, 0, 1));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    fixture.done(pieces(session, 1, 0, 1));
     shatter(file, 50_000);
     Batch batch = new Batch(new Counting());
 
@@ -128,21 +132,21 @@ class BoundedWorkTest {
 
   /// Extents of one byte, one behind the other, all in the file's first chunk.
   private void shatter(Inode file, int extents) {
-    Chunk chunk = scene.store().all(Chunk.class).getFirst();
+    Chunk chunk = fixture.store().all(Chunk.class).getFirst();
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < extents; i++) {
       changes.add(new Change.Put(new Extent(Scene.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
     }
     changes.add(new Change.Put(chunk.withLiveBytes(extents)));
-    changes.add(new Change.Put(scene.stat("f").withContent(extents, 0, 0)));
-    scene.store().commit(scene.store().appliedIndex() + 1, changes);
+    changes.add(new Change.Put(fixture.stat("f").withContent(extents, 0, 0)));
+    fixture.store().commit(fixture.store().appliedIndex() + 1, changes);
   }
 
   @Test
   void aPlaceAmongManyPiecesIsFoundWithoutThoseBeforeIt() throws Exception {
-    Inode file = scene.file(ALICE, "f", 0644);
-    long session = scene.session(ALICE);
-    scene.done(pieces(session, 1, 0, 1));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    fixture.done(pieces(session, 1, 0, 1));
     shatter(file, 50_000);
 
     assertInstanceOf(Outcome.Done.class, counted(pieces(session, 1, 40_000, 1)));
@@ -154,45 +158,46 @@ class BoundedWorkTest {
 
   @Test
   void theChunksOfACommitCoverSoManyExtentsTogether() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    long session = scene.session(ALICE);
-    scene.done(pieces(session, 1, 0, 1));
-    int each = FileContent.COVERED_MAX / 2 + 1;
+    Inode file = fixture.file(ALICE, "f", 0644);
+    long session = fixture.session(ALICE);
+    fixture.done(pieces(session, 1, 0, 1));
+    int each = FileContent.MAX_COVERED / 2 + 1;
     shatter(file, 2 * each);
-    List<ChunkId> chunks = scene.chunks(ALICE, session, 2);
-    NewChunk first = scene.written(session, chunks.get(0), 0, each, 3);
-    NewChunk second = scene.written(session, chunks.get(1), each, each, 3);
+    List<ChunkId> chunks = fixture.chunks(ALICE, session, 2);
+    NewChunk first = fixture.written(session, chunks.get(0), 0, each, 3);
+    NewChunk second = fixture.written(session, chunks.get(1), each, each, 3);
 
-    scene.rejected(ErrorCode.FILE_TOO_LARGE, scene.commit(ALICE, session, file, first, second));
+    fixture.rejected(ErrorCode.FILE_TOO_LARGE, fixture.commit(ALICE, session, file, first, second));
 
-    scene.done(scene.commit(ALICE, session, file, first));
-    scene.done(scene.commit(ALICE, session, file, second));
+    fixture.done(fixture.commit(ALICE, session, file, first));
+    fixture.done(fixture.commit(ALICE, session, file, second));
   }
 
   @Test
   void aChangeOfAFileIsNotToldForAnyNumberOfDeepNames() {
-    scene.file(ALICE, "f", 0644);
+    fixture.file(ALICE, "f", 0644);
     for (int i = 0; i < 80; i++) {
-      scene.done(new MakeLink(scene.tick(), ALICE, at("f"), in(chain("c" + i, 100), "f")));
+      fixture.done(new MakeLink(fixture.tick(), ALICE, at("f"), in(chain("c" + i, 100), "f")));
     }
 
-    assertInstanceOf(Outcome.Done.class, counted(new Truncate(scene.tick(), ALICE, at("f"), 1)));
+    assertInstanceOf(Outcome.Done.class, counted(new Truncate(fixture.tick(), ALICE, at("f"), 1)));
 
-    assertTrue(rows < FeedPen.DIRECTORIES_MAX + FeedPen.DEPTH_MAX, rows + " rows");
+    assertTrue(rows < FeedWriter.MAX_DIRECTORIES + FeedWriter.MAX_DEPTH, rows + " rows");
   }
 
   @Test
   void deepFilesAreAppendedAFewAtATime() {
-    scene.file(ALICE, "f", 0644);
+    fixture.file(ALICE, "f", 0644);
     InodeId bottom = chain("c", 400);
     List<FileTarget> sources = IntStream.range(0, 300).mapToObj(i -> in(bottom, "s" + i)).toList();
     CreateFile.Empty empty =
-        new CreateFile.Empty(Scene.KEY, new ChunkDemand(0, 0, 0, List.of(), 0));
+        new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0));
     sources.forEach(
-        source -> scene.done(new CreateFile(scene.tick(), ALICE, source, Mode.of(0644), empty)));
+        source ->
+            fixture.done(new CreateFile(fixture.tick(), ALICE, source, Mode.of(0644), empty)));
 
-    scene.rejected(
-        ErrorCode.INVALID_ARGUMENT, new Concatenate(scene.tick(), ALICE, at("f"), sources));
-    scene.done(new Concatenate(scene.tick(), ALICE, at("f"), sources.subList(0, 200)));
+    fixture.rejected(
+        ErrorCode.INVALID_ARGUMENT, new Concatenate(fixture.tick(), ALICE, at("f"), sources));
+    fixture.done(new Concatenate(fixture.tick(), ALICE, at("f"), sources.subList(0, 200)));
   }
 }

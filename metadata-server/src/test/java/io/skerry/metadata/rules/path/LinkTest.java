@@ -25,7 +25,7 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rules.chunk.ChunkDemand;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.RejectedException;
@@ -39,14 +39,14 @@ import org.junit.jupiter.api.Test;
 
 /// Hard links, symbolic links and special files.
 class LinkTest {
-  private final Scene scene = new Scene();
+  private final Scene fixture = new Scene();
 
   private static FileTarget followed(String path) {
     return new FileTarget(NAMESPACE, InodeId.ROOT, at(path).names(), true);
   }
 
   private Inode find(Caller caller, FileTarget target) throws RejectedException {
-    return new Lookup(caller, target).answer(scene.store());
+    return new Lookup(caller, target).answer(fixture.store());
   }
 
   private void refused(ErrorCode code, Caller caller, FileTarget target) {
@@ -54,112 +54,114 @@ class LinkTest {
   }
 
   private void link(Caller caller, String existing, String name) {
-    scene.done(new MakeLink(scene.tick(), caller, at(existing), at(name)));
+    fixture.done(new MakeLink(fixture.tick(), caller, at(existing), at(name)));
   }
 
   private void symbolic(String name, String text) {
-    scene.done(new MakeSymbolicLink(scene.tick(), ALICE, at(name), text));
+    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at(name), text));
   }
 
   @Test
   void aFileLivesAsLongAsItHasAName() {
-    long session = scene.session(ALICE);
-    Inode file = scene.file(ALICE, "f", 0644);
-    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, chunk, 0, 10, 2)));
-    scene.directory(ALICE, "d", 0755);
+    long session = fixture.session(ALICE);
+    Inode file = fixture.file(ALICE, "f", 0644);
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
+    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 10, 2)));
+    fixture.directory(ALICE, "d", 0755);
     link(ALICE, "f", "d/g");
 
-    assertEquals(2, scene.stat("d/g").links());
-    assertEquals(file.id(), scene.stat("d/g").id());
-    scene.done(new Unlink(scene.tick(), ALICE, at("f")));
-    assertEquals(1, scene.stat("d/g").links());
-    assertTrue(scene.store().get(Chunk.key(chunk)).isPresent());
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
-    scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING));
-    assertFalse(scene.store().get(Chunk.key(chunk)).isPresent());
+    assertEquals(2, fixture.stat("d/g").links());
+    assertEquals(file.id(), fixture.stat("d/g").id());
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    assertEquals(1, fixture.stat("d/g").links());
+    assertTrue(fixture.store().get(Chunk.key(chunk)).isPresent());
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
+    assertFalse(fixture.store().get(Chunk.key(chunk)).isPresent());
   }
 
   @Test
   void purgingATreeTakesOneNameOfAFileOnly() {
-    scene.directory(ALICE, "d", 0755);
-    scene.file(ALICE, "d/f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    fixture.file(ALICE, "d/f", 0644);
     link(ALICE, "d/f", "kept");
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("d")));
-    scene.done(new PurgeStep(scene.tick(), 100, PurgeStep.Start.BEGINNING));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
 
-    assertEquals(1, scene.stat("kept").links());
+    assertEquals(1, fixture.stat("kept").links());
   }
 
   @Test
   void directoriesAndFilesOfOthersAreNotLinked() {
-    scene.directory(ALICE, "d", 0777);
-    scene.file(ALICE, "secret", 0644);
-    scene.file(ALICE, "shared", 0666);
-    scene.file(ALICE, "program", 04777);
+    fixture.directory(ALICE, "d", 0777);
+    fixture.file(ALICE, "secret", 0644);
+    fixture.file(ALICE, "shared", 0666);
+    fixture.file(ALICE, "program", 04777);
 
-    scene.rejected(ErrorCode.NOT_PERMITTED, new MakeLink(scene.tick(), ALICE, at("d"), at("e")));
-    scene.rejected(
-        ErrorCode.NOT_PERMITTED, new MakeLink(scene.tick(), BOB, at("secret"), at("mine")));
-    scene.rejected(
-        ErrorCode.NOT_PERMITTED, new MakeLink(scene.tick(), BOB, at("program"), at("mine")));
+    fixture.rejected(
+        ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), ALICE, at("d"), at("e")));
+    fixture.rejected(
+        ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), BOB, at("secret"), at("mine")));
+    fixture.rejected(
+        ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), BOB, at("program"), at("mine")));
     link(BOB, "shared", "mine");
-    scene.rejected(
-        ErrorCode.ALREADY_EXISTS, new MakeLink(scene.tick(), ALICE, at("secret"), at("mine")));
+    fixture.rejected(
+        ErrorCode.ALREADY_EXISTS, new MakeLink(fixture.tick(), ALICE, at("secret"), at("mine")));
     FileTarget elsewhere = new FileTarget(2, InodeId.ROOT, List.of(new Name("x")));
-    scene.rejected(
-        ErrorCode.CROSS_NAMESPACE, new MakeLink(scene.tick(), ALICE, at("secret"), elsewhere));
+    fixture.rejected(
+        ErrorCode.CROSS_NAMESPACE, new MakeLink(fixture.tick(), ALICE, at("secret"), elsewhere));
   }
 
   @Test
   void aFileHasAtMostSoManyNames() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    scene
+    Inode file = fixture.file(ALICE, "f", 0644);
+    fixture
         .store()
         .commit(
-            scene.store().appliedIndex() + 1,
-            List.of(new io.skerry.metadata.state.Change.Put(file.withLinks(MakeLink.LINKS_MAX))));
+            fixture.store().appliedIndex() + 1,
+            List.of(new io.skerry.metadata.state.Change.Put(file.withLinks(MakeLink.MAX_LINKS))));
 
-    scene.rejected(ErrorCode.TOO_MANY_LINKS, new MakeLink(scene.tick(), ALICE, at("f"), at("g")));
+    fixture.rejected(
+        ErrorCode.TOO_MANY_LINKS, new MakeLink(fixture.tick(), ALICE, at("f"), at("g")));
   }
 
   @Test
   void renamingOneNameOverAnotherOfTheSameFileDoesNothing() {
-    scene.file(ALICE, "f", 0644);
+    fixture.file(ALICE, "f", 0644);
     link(ALICE, "f", "g");
-    scene.done(new Rename(scene.tick(), ALICE, at("f"), at("g"), Rename.Over.REPLACE));
+    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("g"), Rename.Over.REPLACE));
 
-    assertEquals(2, scene.stat("f").links());
-    assertTrue(scene.exists("g"));
+    assertEquals(2, fixture.stat("f").links());
+    assertTrue(fixture.exists("g"));
   }
 
   @Test
   void exchangeSwapsWhateverIsThere() {
-    Inode file = scene.file(ALICE, "f", 0644);
-    scene.directory(ALICE, "d", 0755);
-    Inode inner = scene.directory(ALICE, "d/sub", 0755);
-    scene.file(ALICE, "d/sub/x", 0644);
-    scene.done(new Rename(scene.tick(), ALICE, at("f"), at("d/sub"), Rename.Over.EXCHANGE));
+    Inode file = fixture.file(ALICE, "f", 0644);
+    fixture.directory(ALICE, "d", 0755);
+    Inode inner = fixture.directory(ALICE, "d/sub", 0755);
+    fixture.file(ALICE, "d/sub/x", 0644);
+    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("d/sub"), Rename.Over.EXCHANGE));
 
-    assertEquals(inner.id(), scene.stat("f").id());
-    assertEquals(InodeId.ROOT.value(), scene.stat("f").parent());
-    assertEquals(file.id(), scene.stat("d/sub").id());
-    assertEquals(4, scene.stat("").links());
-    assertEquals(2, scene.stat("d").links());
-    assertTrue(scene.exists("f/x"));
-    scene.rejected(
+    assertEquals(inner.id(), fixture.stat("f").id());
+    assertEquals(InodeId.ROOT.value(), fixture.stat("f").parent());
+    assertEquals(file.id(), fixture.stat("d/sub").id());
+    assertEquals(4, fixture.stat("").links());
+    assertEquals(2, fixture.stat("d").links());
+    assertTrue(fixture.exists("f/x"));
+    fixture.rejected(
         ErrorCode.NOT_FOUND,
-        new Rename(scene.tick(), ALICE, at("f"), at("none"), Rename.Over.EXCHANGE));
-    scene.rejected(
+        new Rename(fixture.tick(), ALICE, at("f"), at("none"), Rename.Over.EXCHANGE));
+    fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
-        new Rename(scene.tick(), ALICE, at("f/x"), at("f"), Rename.Over.EXCHANGE));
+        new Rename(fixture.tick(), ALICE, at("f/x"), at("f"), Rename.Over.EXCHANGE));
   }
 
   @Test
   void linksInsidePathsAreFollowed() throws RejectedException {
-    scene.directory(ALICE, "a", 0755);
-    scene.directory(ALICE, "a/b", 0755);
-    Inode file = scene.file(ALICE, "a/f", 0644);
+    fixture.directory(ALICE, "a", 0755);
+    fixture.directory(ALICE, "a/b", 0755);
+    Inode file = fixture.file(ALICE, "a/f", 0644);
     symbolic("a/b/up", "../f");
     symbolic("absolute", "/demo/a/b/up");
     symbolic("dots", "a/./b/../../a/");
@@ -178,34 +180,35 @@ class LinkTest {
     symbolic("none", "nothing/here");
     symbolic("away", "/elsewhere/f");
     symbolic("file", "plain/");
-    scene.file(ALICE, "plain", 0644);
+    fixture.file(ALICE, "plain", 0644);
 
     refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("self"));
     refused(ErrorCode.NOT_FOUND, ALICE, followed("none"));
     refused(ErrorCode.CROSS_NAMESPACE, ALICE, followed("away"));
     refused(ErrorCode.NOT_A_DIRECTORY, ALICE, followed("file"));
-    scene.rejected(ErrorCode.SYMBOLIC_LINK_LOOP, new Truncate(scene.tick(), ALICE, at("self"), 0));
+    fixture.rejected(
+        ErrorCode.SYMBOLIC_LINK_LOOP, new Truncate(fixture.tick(), ALICE, at("self"), 0));
     RejectedException unfollowed =
         assertThrows(
             RejectedException.class,
-            () -> new OpenForRead(ALICE, at("file"), 0, 1, 0).answer(scene.store()));
+            () -> new OpenForRead(ALICE, at("file"), 0, 1, 0).answer(fixture.store()));
     assertEquals(ErrorCode.SYMBOLIC_LINK_LOOP, unfollowed.code());
   }
 
   @Test
   void fortyLinksAreFollowedAndNoMore() throws RejectedException {
-    Inode file = scene.file(ALICE, "l0", 0644);
-    for (int i = 1; i <= LinkWalk.LINKS_MAX + 1; i++) {
+    Inode file = fixture.file(ALICE, "l0", 0644);
+    for (int i = 1; i <= LinkWalk.MAX_LINKS + 1; i++) {
       symbolic("l" + i, "l" + (i - 1));
     }
 
-    assertEquals(file.id(), find(ALICE, followed("l" + LinkWalk.LINKS_MAX)).id());
-    refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("l" + (LinkWalk.LINKS_MAX + 1)));
+    assertEquals(file.id(), find(ALICE, followed("l" + LinkWalk.MAX_LINKS)).id());
+    refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("l" + (LinkWalk.MAX_LINKS + 1)));
   }
 
   @Test
   void linksIntoLinksCostNoMoreThanALongPath() {
-    scene.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "d", 0755);
     for (int i = 0; i < 20; i++) {
       symbolic("d/l" + i, "./".repeat(500) + (i == 19 ? "." : "l" + (i + 1)));
     }
@@ -215,8 +218,8 @@ class LinkTest {
 
   @Test
   void p5LinksDoNotLeadAroundAClosedDirectory() {
-    scene.directory(ALICE, "closed", 0700);
-    scene.file(ALICE, "closed/f", 0666);
+    fixture.directory(ALICE, "closed", 0700);
+    fixture.file(ALICE, "closed/f", 0666);
     symbolic("door", "closed/f");
 
     refused(ErrorCode.PERMISSION_DENIED, BOB, followed("door"));
@@ -224,52 +227,58 @@ class LinkTest {
 
   @Test
   void aNewFileAppearsWhereADanglingLinkPoints() {
-    scene.directory(ALICE, "d", 0755);
+    fixture.directory(ALICE, "d", 0755);
     symbolic("link", "d/new");
-    ChunkDemand none = new ChunkDemand(0, 0, 0, List.of(), 0);
+    AllocationRequest none = new AllocationRequest(0, 0, 0, List.of(), 0);
     CreateFile create =
         new CreateFile(
-            scene.tick(),
+            fixture.tick(),
             ALICE,
             followed("link"),
             Mode.of(0644),
             new CreateFile.Empty(Scene.KEY, none));
-    scene.done(create);
+    fixture.done(create);
 
-    assertEquals(FileType.REGULAR, scene.stat("d/new").type());
-    scene.rejected(ErrorCode.ALREADY_EXISTS, create);
+    assertEquals(FileType.REGULAR, fixture.stat("d/new").type());
+    fixture.rejected(ErrorCode.ALREADY_EXISTS, create);
   }
 
   @Test
   void onlyAdministratorsMakeDevices() {
-    scene.done(new MakeNode(scene.tick(), BOB, at("p"), FileType.FIFO, new Mode(0666, 022), 9));
-    scene.rejected(
+    fixture.done(new MakeNode(fixture.tick(), BOB, at("p"), FileType.FIFO, new Mode(0666, 022), 9));
+    fixture.rejected(
         ErrorCode.NOT_PERMITTED,
         new MakeNode(
-            scene.tick(), BOB, at("c"), FileType.CHARACTER_DEVICE, Mode.of(0666), 5L << 32 | 1));
-    scene.done(
+            fixture.tick(), BOB, at("c"), FileType.CHARACTER_DEVICE, Mode.of(0666), 5L << 32 | 1));
+    fixture.done(
         new MakeNode(
-            scene.tick(), ADMIN, at("c"), FileType.CHARACTER_DEVICE, Mode.of(0666), 5L << 32 | 1));
+            fixture.tick(),
+            ADMIN,
+            at("c"),
+            FileType.CHARACTER_DEVICE,
+            Mode.of(0666),
+            5L << 32 | 1));
 
-    assertEquals(0644, scene.stat("p").ownership().mode());
-    assertEquals(0, scene.stat("p").extras().device());
-    assertEquals(5L << 32 | 1, scene.stat("c").extras().device());
-    scene.rejected(ErrorCode.NO_SUCH_DEVICE, new Truncate(scene.tick(), BOB, at("p"), 0));
+    assertEquals(0644, fixture.stat("p").ownership().mode());
+    assertEquals(0, fixture.stat("p").extras().device());
+    assertEquals(5L << 32 | 1, fixture.stat("c").extras().device());
+    fixture.rejected(ErrorCode.NO_SUCH_DEVICE, new Truncate(fixture.tick(), BOB, at("p"), 0));
   }
 
   @Test
   void aHoleGivesItsBytesBackAndKeepsTheSize() {
-    long session = scene.session(ALICE);
-    Inode file = scene.file(ALICE, "f", 0644);
-    ChunkId chunk = scene.chunks(ALICE, session, 1).get(0);
-    scene.done(scene.commit(ALICE, session, file, scene.written(session, chunk, 0, 100, 2)));
-    scene.done(new PunchHole(scene.tick(), ALICE, at("f"), 20, 30));
+    long session = fixture.session(ALICE);
+    Inode file = fixture.file(ALICE, "f", 0644);
+    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
+    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 100, 2)));
+    fixture.done(new PunchHole(fixture.tick(), ALICE, at("f"), 20, 30));
 
-    assertEquals(70, scene.store().get(Chunk.key(chunk)).orElseThrow().liveBytes());
-    assertEquals(100, scene.stat("f").size());
-    scene.done(new PunchHole(scene.tick(), ALICE, at("f"), 0, Long.MAX_VALUE));
-    assertFalse(scene.store().get(Chunk.key(chunk)).isPresent());
-    assertEquals(100, scene.stat("f").size());
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new PunchHole(scene.tick(), ALICE, at("f"), 0, 0));
+    assertEquals(70, fixture.store().get(Chunk.key(chunk)).orElseThrow().liveBytes());
+    assertEquals(100, fixture.stat("f").size());
+    fixture.done(new PunchHole(fixture.tick(), ALICE, at("f"), 0, Long.MAX_VALUE));
+    assertFalse(fixture.store().get(Chunk.key(chunk)).isPresent());
+    assertEquals(100, fixture.stat("f").size());
+    fixture.rejected(
+        ErrorCode.INVALID_ARGUMENT, new PunchHole(fixture.tick(), ALICE, at("f"), 0, 0));
   }
 }

@@ -18,7 +18,7 @@ import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.PurgeStep;
-import io.skerry.metadata.command.gc.RecountStep;
+import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
@@ -41,87 +41,88 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryQuotaTest {
-  private final Scene scene = new Scene();
-  private final long session = scene.session(ALICE);
+  private final Scene fixture = new Scene();
+  private final long session = fixture.session(ALICE);
 
   private void limit(String path, long bytes, long inodes) {
-    scene.done(new SetDirectoryQuota(ADMIN, at(path), new Namespace.Quota(bytes, inodes)));
+    fixture.done(new SetDirectoryQuota(ADMIN, at(path), new Namespace.Quota(bytes, inodes)));
   }
 
   private CommitFile write(String path, long offset, int bytes) {
-    Inode file = scene.exists(path) ? scene.stat(path) : scene.file(ALICE, path, 0644);
+    Inode file = fixture.exists(path) ? fixture.stat(path) : fixture.file(ALICE, path, 0644);
     NewChunk chunk =
-        scene.written(session, scene.chunks(ALICE, session, 1).get(0), offset, bytes, 3);
-    return scene.commit(ALICE, session, file, chunk);
+        fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), offset, bytes, 3);
+    return fixture.commit(ALICE, session, file, chunk);
   }
 
   private Command move(String source, String target) {
-    return new Rename(scene.tick(), ALICE, at(source), at(target), Rename.Over.REPLACE);
+    return new Rename(fixture.tick(), ALICE, at(source), at(target), Rename.Over.REPLACE);
   }
 
   /// Bytes and inodes.
   private List<Long> held(String path) {
     DirectoryQuota row =
-        scene.store().get(DirectoryQuota.key(NAMESPACE, scene.stat(path).id())).orElseThrow();
+        fixture.store().get(DirectoryQuota.key(NAMESPACE, fixture.stat(path).id())).orElseThrow();
     return List.of(row.bytes(), row.inodes());
   }
 
   private void tree(String path, long limit) {
-    scene.directory(ALICE, path, 0755);
+    fixture.directory(ALICE, path, 0755);
     limit(path, limit, 0);
   }
 
   @Test
   void aTreeHoldsWhatItMayToTheLastByteAndOthersAreNotConcerned() {
     tree("a", 100);
-    scene.directory(ALICE, "a/b", 0755);
-    scene.done(write("a/b/f", 0, 60));
-    scene.done(write("a/g", 0, 40));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/b/f", 60, 1));
-    scene.done(write("a/b/f", 0, 60));
-    scene.done(write("outside", 0, 1_000));
+    fixture.directory(ALICE, "a/b", 0755);
+    fixture.done(write("a/b/f", 0, 60));
+    fixture.done(write("a/g", 0, 40));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/b/f", 60, 1));
+    fixture.done(write("a/b/f", 0, 60));
+    fixture.done(write("outside", 0, 1_000));
     assertEquals(List.of(100L, 4L), held("a"));
-    scene.done(new Truncate(scene.tick(), ALICE, at("a/g"), 10));
-    scene.done(new Unlink(scene.tick(), ALICE, at("a/b/f")));
+    fixture.done(new Truncate(fixture.tick(), ALICE, at("a/g"), 10));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("a/b/f")));
     assertEquals(List.of(10L, 3L), held("a"));
   }
 
   @Test
   void aNumberOfFilesAndDirectories() {
-    scene.directory(ALICE, "a", 0755);
+    fixture.directory(ALICE, "a", 0755);
     limit("a", 0, 2); // it is one itself
-    scene.file(ALICE, "a/f", 0644);
-    scene.rejected(
-        ErrorCode.QUOTA_EXCEEDED, new MakeDirectory(scene.tick(), ALICE, at("a/d"), Mode.of(0755)));
+    fixture.file(ALICE, "a/f", 0644);
+    fixture.rejected(
+        ErrorCode.QUOTA_EXCEEDED,
+        new MakeDirectory(fixture.tick(), ALICE, at("a/d"), Mode.of(0755)));
     limit("a", 0, 0);
-    scene.directory(ALICE, "a/d", 0755);
+    fixture.directory(ALICE, "a/d", 0755);
     assertEquals(List.of(0L, 3L), held("a"));
   }
 
   @Test
   void whatIsThereIsCountedWhenTheQuotaComes() {
-    scene.directory(ALICE, "a", 0755);
-    scene.directory(ALICE, "a/b", 0755);
-    scene.done(write("a/b/f", 0, 70));
+    fixture.directory(ALICE, "a", 0755);
+    fixture.directory(ALICE, "a/b", 0755);
+    fixture.done(write("a/b/f", 0, 70));
     limit("a", 50, 0);
     assertEquals(List.of(70L, 3L), held("a"));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/b/f", 70, 1));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/b/f", 70, 1));
   }
 
   @Test
   void whatMovesIsCountedWhereItComesAndNoMoreWhereItWas() {
     tree("a", 1_000);
     tree("b", 100);
-    scene.directory(ALICE, "a/d", 0755);
-    scene.done(write("a/d/f", 0, 60));
-    scene.done(write("a/d/g", 0, 30));
-    scene.done(move("a/d", "b/d"));
+    fixture.directory(ALICE, "a/d", 0755);
+    fixture.done(write("a/d/f", 0, 60));
+    fixture.done(write("a/d/g", 0, 30));
+    fixture.done(move("a/d", "b/d"));
     assertEquals(List.of(0L, 1L), held("a"));
     assertEquals(List.of(90L, 4L), held("b"));
-    scene.done(write("a/h", 0, 20));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, move("a/h", "b/h"));
-    scene.done(move("b/d/g", "out"));
-    scene.done(move("a/h", "b/h"));
+    fixture.done(write("a/h", 0, 20));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, move("a/h", "b/h"));
+    fixture.done(move("b/d/g", "out"));
+    fixture.done(move("a/h", "b/h"));
     assertEquals(List.of(80L, 4L), held("b"));
   }
 
@@ -129,14 +130,14 @@ class DirectoryQuotaTest {
   void aTreeWithAQuotaCountsInTheOneAroundItWhereverItGoes() {
     tree("a", 100);
     tree("a/inner", 50);
-    scene.done(write("a/inner/f", 0, 50));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/inner/f", 50, 1));
-    scene.done(write("a/g", 0, 50));
+    fixture.done(write("a/inner/f", 0, 50));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/inner/f", 50, 1));
+    fixture.done(write("a/g", 0, 50));
     assertEquals(List.of(100L, 4L), held("a"));
-    scene.done(move("a/inner", "inner"));
+    fixture.done(move("a/inner", "inner"));
     assertEquals(List.of(50L, 2L), held("a"));
-    scene.done(write("a/g", 50, 10));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, move("inner", "a/back"));
+    fixture.done(write("a/g", 50, 10));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, move("inner", "a/back"));
     assertEquals(List.of(50L, 2L), held("inner"));
   }
 
@@ -144,55 +145,55 @@ class DirectoryQuotaTest {
   void roomBelowADirectoryIsThatOfWhoHasLeastLeft() throws RejectedException {
     tree("a", 100);
     tree("a/b", 1_000);
-    scene.done(write("a/f", 0, 30));
-    scene.done(write("a/b/f", 0, 20));
+    fixture.done(write("a/f", 0, 30));
+    fixture.done(write("a/b/f", 0, 20));
     FileSystemSpace.Space space =
-        new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at("a/b/f"))).answer(scene.store());
+        new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at("a/b/f"))).answer(fixture.store());
     assertEquals(20, space.usedBytes());
     assertEquals(new Namespace.Quota(70, 0), space.quota(), "50 more");
-    space = new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at(""))).answer(scene.store());
+    space = new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at(""))).answer(fixture.store());
     assertEquals(50, space.usedBytes());
   }
 
   @Test
   void noFileHasNamesInTwoTrees() {
     tree("a", 100);
-    scene.file(ALICE, "a/f", 0644);
-    scene.done(new MakeLink(scene.tick(), ALICE, at("a/f"), at("a/g")));
-    scene.rejected(
-        ErrorCode.CROSS_NAMESPACE, new MakeLink(scene.tick(), ALICE, at("a/f"), at("f")));
-    scene.rejected(ErrorCode.CROSS_NAMESPACE, move("a/g", "g"));
-    scene.done(new Unlink(scene.tick(), ALICE, at("a/g")));
-    scene.done(move("a/f", "f"));
+    fixture.file(ALICE, "a/f", 0644);
+    fixture.done(new MakeLink(fixture.tick(), ALICE, at("a/f"), at("a/g")));
+    fixture.rejected(
+        ErrorCode.CROSS_NAMESPACE, new MakeLink(fixture.tick(), ALICE, at("a/f"), at("f")));
+    fixture.rejected(ErrorCode.CROSS_NAMESPACE, move("a/g", "g"));
+    fixture.done(new Unlink(fixture.tick(), ALICE, at("a/g")));
+    fixture.done(move("a/f", "f"));
   }
 
   @Test
   void moreThanOneCommandCanCountIsRefusedButForTreesWithQuotas() {
     tree("a", 0);
-    scene.directory(ALICE, "large", 0755);
-    for (int i = 0; i <= QuotaTrees.COUNTED_MAX; i++) {
-      scene.file(ALICE, "large/f" + i, 0644);
+    fixture.directory(ALICE, "large", 0755);
+    for (int i = 0; i <= QuotaTrees.MAX_COUNTED; i++) {
+      fixture.file(ALICE, "large/f" + i, 0644);
     }
     limit("a", 1 << 20, 0);
-    scene.rejected(ErrorCode.CROSS_NAMESPACE, move("large", "a/large"));
+    fixture.rejected(ErrorCode.CROSS_NAMESPACE, move("large", "a/large"));
 
-    scene.done(move("large", "elsewhere"));
+    fixture.done(move("large", "elsewhere"));
     tree("grown", 1 << 20);
-    scene.directory(ALICE, "grown/d", 0755);
-    scene.done(move("grown", "a/grown"));
+    fixture.directory(ALICE, "grown/d", 0755);
+    fixture.done(move("grown", "a/grown"));
     assertEquals(List.of(0L, 3L), held("a"));
   }
 
   /// Makes more files below a directory than one command counts, first in its order.
   private void enlarge(String path) {
-    scene.directory(ALICE, path + "/0", 0755);
-    for (int i = 0; i < QuotaTrees.COUNTED_MAX; i++) {
-      scene.file(ALICE, path + "/0/f" + i, 0644);
+    fixture.directory(ALICE, path + "/0", 0755);
+    for (int i = 0; i < QuotaTrees.MAX_COUNTED; i++) {
+      fixture.file(ALICE, path + "/0/f" + i, 0644);
     }
   }
 
   private boolean step(int rows) {
-    return scene.done(new RecountStep(NAMESPACE, rows)).ids().get(0) == 1;
+    return fixture.done(new QuotaScanStep(NAMESPACE, rows)).ids().get(0) == 1;
   }
 
   private void finish() {
@@ -204,25 +205,25 @@ class DirectoryQuotaTest {
   @Test
   void aLargeDirectoryIsCountedAfterwardsAndThenHeldToItsLimit() {
     tree("other", 1_000);
-    scene.directory(ALICE, "a", 0755);
+    fixture.directory(ALICE, "a", 0755);
     enlarge("a");
-    scene.done(write("a/f", 0, 70));
-    scene.done(new MakeLink(scene.tick(), ALICE, at("a/f"), at("outside")));
+    fixture.done(write("a/f", 0, 70));
+    fixture.done(new MakeLink(fixture.tick(), ALICE, at("a/f"), at("outside")));
     limit("a", 50, 0);
 
-    scene.done(write("a/g", 0, 40));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/g", 0, 60));
-    scene.done(move("a/f", "a/h"));
-    scene.rejected(ErrorCode.CROSS_NAMESPACE, move("a", "other/a"));
-    scene.rejected(
+    fixture.done(write("a/g", 0, 40));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("a/g", 0, 60));
+    fixture.done(move("a/f", "a/h"));
+    fixture.rejected(ErrorCode.CROSS_NAMESPACE, move("a", "other/a"));
+    fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
         new SetDirectoryQuota(ADMIN, at("a/0"), new Namespace.Quota(1, 0)));
     finish();
 
-    assertEquals(List.of(110L, QuotaTrees.COUNTED_MAX + 4L), held("a"));
-    scene.done(move("outside", "renamed"));
-    scene.rejected(ErrorCode.QUOTA_EXCEEDED, write("renamed", 70, 1));
-    scene.done(move("a", "other/a"));
+    assertEquals(List.of(110L, QuotaTrees.MAX_COUNTED + 4L), held("a"));
+    fixture.done(move("outside", "renamed"));
+    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("renamed", 70, 1));
+    fixture.done(move("a", "other/a"));
   }
 
   @ParameterizedTest
@@ -231,25 +232,26 @@ class DirectoryQuotaTest {
     Random random = new Random(seed);
     tree("o", 1 << 30);
     List<InodeId> directories =
-        new ArrayList<>(List.of(scene.stat("o").id(), scene.directory(ALICE, "o/a", 0755).id()));
+        new ArrayList<>(
+            List.of(fixture.stat("o").id(), fixture.directory(ALICE, "o/a", 0755).id()));
     enlarge("o/a");
     Supplier<String> any = () -> path(directories.get(random.nextInt(directories.size())));
     for (int i = 0; i < 150; i++) {
       String made = any.get() + "/d" + i;
-      directories.add(scene.directory(ALICE, made, 0755).id());
-      scene.done(write(made + "/f", 0, 1 + i));
+      directories.add(fixture.directory(ALICE, made, 0755).id());
+      fixture.done(write(made + "/f", 0, 1 + i));
       limit(made, i % 30 == 29 ? 1 << 30 : 0, 0);
     }
     limit("o/a", 1 << 30, 0);
 
     for (int i = 0; i < 300 && step(1 + random.nextInt(3)); i++) {
       String source = any.get() + (random.nextInt(4) == 0 ? "/f" : "");
-      var _ = scene.run(move(source, any.get() + "/" + (char) ('a' + random.nextInt(26)) + i));
-      scene.done(write(any.get() + "/f", 0, 1 + random.nextInt(500)));
+      var _ = fixture.run(move(source, any.get() + "/" + (char) ('a' + random.nextInt(26)) + i));
+      fixture.done(write(any.get() + "/f", 0, 1 + random.nextInt(500)));
     }
     finish();
 
-    for (DirectoryQuota row : scene.store().all(DirectoryQuota.class)) {
+    for (DirectoryQuota row : fixture.store().all(DirectoryQuota.class)) {
       List<Inode> below = below(row.directory()).toList();
       long bytes = below.stream().filter(it -> !it.directory()).mapToLong(Inode::size).sum();
       assertEquals(List.of(bytes, (long) below.size()), List.of(row.bytes(), row.inodes()));
@@ -257,7 +259,7 @@ class DirectoryQuotaTest {
   }
 
   private Inode inode(InodeId id) {
-    return scene.store().get(Inode.key(NAMESPACE, id)).orElseThrow();
+    return fixture.store().get(Inode.key(NAMESPACE, id)).orElseThrow();
   }
 
   private String path(InodeId id) {
@@ -268,7 +270,7 @@ class DirectoryQuotaTest {
   private Stream<Inode> below(InodeId top) {
     return Stream.concat(
         Stream.of(inode(top)),
-        scene.store().scan(Dentry.of(NAMESPACE, top), Integer.MAX_VALUE).stream()
+        fixture.store().scan(Dentry.of(NAMESPACE, top), Integer.MAX_VALUE).stream()
             .flatMap(entry -> below(entry.child())));
   }
 
@@ -277,28 +279,28 @@ class DirectoryQuotaTest {
     tree("a", 1_000);
     tree("a/b", 500);
     for (int i = 0; i < 20; i++) {
-      scene.done(write("a/b/f" + i, 0, 10));
+      fixture.done(write("a/b/f" + i, 0, 10));
     }
-    scene.done(new DeleteTree(scene.tick(), ALICE, at("a/b")));
+    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("a/b")));
     assertEquals(List.of(200L, 22L), held("a"));
-    while (scene.done(new PurgeStep(scene.tick(), 40, PurgeStep.Start.BEGINNING)).ids().get(0)
+    while (fixture.done(new PurgeStep(fixture.tick(), 40, PurgeStep.Start.BEGINNING)).ids().get(0)
         == 1) {
       assertTrue(held("a").get(0) <= 200);
     }
     assertEquals(List.of(0L, 1L), held("a"));
-    assertEquals(1, scene.store().all(DirectoryQuota.class).size());
+    assertEquals(1, fixture.store().all(DirectoryQuota.class).size());
   }
 
   @Test
   void onlyAdministratorsSetThemAndNotOnNamespaces() {
-    scene.directory(ALICE, "a", 0755);
+    fixture.directory(ALICE, "a", 0755);
     Namespace.Quota some = new Namespace.Quota(5, 5);
-    scene.rejected(ErrorCode.NOT_PERMITTED, new SetDirectoryQuota(ALICE, at("a"), some));
-    scene.rejected(ErrorCode.INVALID_ARGUMENT, new SetDirectoryQuota(ADMIN, at(""), some));
-    scene.rejected(
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetDirectoryQuota(ALICE, at("a"), some));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, new SetDirectoryQuota(ADMIN, at(""), some));
+    fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
         new SetDirectoryQuota(ADMIN, at("a"), new Namespace.Quota(-1, 0)));
-    scene.done(new SetDirectoryQuota(ADMIN, at("a"), Namespace.Quota.NONE));
-    assertEquals(List.of(), scene.store().all(DirectoryQuota.class));
+    fixture.done(new SetDirectoryQuota(ADMIN, at("a"), Namespace.Quota.NONE));
+    assertEquals(List.of(), fixture.store().all(DirectoryQuota.class));
   }
 }

@@ -77,11 +77,11 @@ public final class ErasureCode {
   }
 
   /// The inverse of the rows of these fragments, by Gauss and Jordan.
-  private int[][] inverted(int[] fragments) {
+  private int[][] inverted(int[] shards) {
     int[][] left = new int[data][];
     int[][] right = new int[data][data];
     for (int i = 0; i < data; i++) {
-      left[i] = rows[fragments[i]].clone();
+      left[i] = rows[shards[i]].clone();
       right[i][i] = 1;
     }
     for (int column = 0; column < data; column++) {

@@ -22,9 +22,9 @@ public final class ErrorTrailer {
           ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
 
   /// HTTP/2 peers take 8 KiB of trailers; a character can need 4 bytes there, and 9 in a status.
-  private static final int MESSAGE_MAX = 1_000;
+  private static final int MAX_MESSAGE = 1_000;
 
-  private static final int DESCRIPTION_MAX = 300;
+  private static final int MAX_DESCRIPTION = 300;
 
   /// How Netty begins to tell of an error of the system.
   private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
@@ -44,8 +44,8 @@ public final class ErrorTrailer {
   private static StatusRuntimeException of(
       ErrorCode code, String message, ErrorDetail.Builder rest) {
     return exception(
-        Status.fromCode(code.status()).withDescription(shortened(message, DESCRIPTION_MAX)),
-        rest.setCode(code.number()).setMessage(shortened(message, MESSAGE_MAX)).build());
+        Status.fromCode(code.status()).withDescription(shortened(message, MAX_DESCRIPTION)),
+        rest.setCode(code.number()).setMessage(shortened(message, MAX_MESSAGE)).build());
   }
 
   /// Ends a call before its handler has seen it, as a gate does.

@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
 
 /// One name in a directory: 1 to 255 bytes of UTF-8, without '/' and NUL, not "." or "..".
 public record Name(String value) implements Comparable<Name> {
-  public static final int BYTES_MAX = 255;
+  public static final int MAX_BYTES = 255;
 
   public Name {
     Optional<ErrorCode> problem = problem(value);
@@ -25,7 +25,7 @@ public record Name(String value) implements Comparable<Name> {
     if (bytes < 0) {
       return Optional.of(ErrorCode.INVALID_ARGUMENT);
     }
-    return bytes > BYTES_MAX ? Optional.of(ErrorCode.NAME_TOO_LONG) : Optional.empty();
+    return bytes > MAX_BYTES ? Optional.of(ErrorCode.NAME_TOO_LONG) : Optional.empty();
   }
 
   /// Of the UTF-8 form; negative if there is none, or a character that no name has. Every name of

@@ -9,8 +9,8 @@ import java.util.Optional;
 public record NamespaceUpdate(
     Optional<Integer> replicas,
     Optional<Integer> minReplicas,
-    Optional<SiteCopies> sites,
-    Optional<Coding> erasureCoding,
+    Optional<SiteReplicas> sites,
+    Optional<ErasureScheme> erasureCoding,
     Optional<Duration> erasureCodingAfter,
     Optional<Compression> compression,
     Optional<Integer> inlineThreshold,
@@ -40,8 +40,8 @@ public record NamespaceUpdate(
   public static final class Builder {
     private Optional<Integer> replicas = Optional.empty();
     private Optional<Integer> minReplicas = Optional.empty();
-    private Optional<SiteCopies> sites = Optional.empty();
-    private Optional<Coding> erasureCoding = Optional.empty();
+    private Optional<SiteReplicas> sites = Optional.empty();
+    private Optional<ErasureScheme> erasureCoding = Optional.empty();
     private Optional<Duration> erasureCodingAfter = Optional.empty();
     private Optional<Compression> compression = Optional.empty();
     private Optional<Integer> inlineThreshold = Optional.empty();
@@ -70,13 +70,13 @@ public record NamespaceUpdate(
 
     /// Replaces the site constraint, which also determines the replica count. Data moves in the
     /// background. A constraint cannot be added to or removed from an existing namespace.
-    public Builder sites(SiteCopies value) {
+    public Builder sites(SiteReplicas value) {
       sites = Optional.of(value);
       return this;
     }
 
     /// Enables erasure coding. Chunks that are already encoded keep their scheme until recoded.
-    public Builder erasureCoding(Coding value) {
+    public Builder erasureCoding(ErasureScheme value) {
       erasureCoding = Optional.of(value);
       return this;
     }

@@ -83,12 +83,12 @@ class ContractVectorsTest {
   void blocksOfAChunkAddUpToItsLength() {
     for (int length : new int[] {1, 65_535, 65_536, 65_537, 16 << 20}) {
       int sum = 0;
-      for (int block = 0; block < SealedLayout.blocks(length, 65_536); block++) {
-        sum += SealedLayout.plainBytes(length, 65_536, block);
+      for (int block = 0; block < BlockLayout.blocks(length, 65_536); block++) {
+        sum += BlockLayout.plainBytes(length, 65_536, block);
       }
       assertEquals(length, sum);
     }
-    assertEquals(0, SealedLayout.blocks(0, 65_536));
+    assertEquals(0, BlockLayout.blocks(0, 65_536));
   }
 
   @Test

@@ -39,7 +39,7 @@ public final class HeartbeatClient implements AutoCloseable {
           ErrorCode.INVALID_ARGUMENT);
 
   private final HeartbeatSource source;
-  private final KeptServers servers;
+  private final PersistedServerList servers;
   private final LeaderClient leader;
   private final Handler handler;
   private final Thread thread = Thread.ofPlatform().name("heartbeat").unstarted(this::run);
@@ -72,7 +72,7 @@ public final class HeartbeatClient implements AutoCloseable {
   /// @param channels returns the channel to a metadata server's `host:port`; the caller closes it
   public HeartbeatClient(
       HeartbeatSource source,
-      KeptServers servers,
+      PersistedServerList servers,
       Function<String, Channel> channels,
       Handler handler) {
     this.source = source;

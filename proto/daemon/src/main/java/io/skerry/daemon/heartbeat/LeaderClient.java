@@ -21,12 +21,12 @@ public final class LeaderClient {
   private static final int EXTRA_ATTEMPTS = 2;
 
   private final Function<String, Channel> channels;
-  private final KeptServers servers;
+  private final PersistedServerList servers;
   private String address;
   private int next;
 
   /// @param channels returns the channel to a metadata server's `host:port`; the caller closes it
-  public LeaderClient(Function<String, Channel> channels, KeptServers servers) {
+  public LeaderClient(Function<String, Channel> channels, PersistedServerList servers) {
     this.channels = channels;
     this.servers = servers;
     this.address = servers.all().getFirst();

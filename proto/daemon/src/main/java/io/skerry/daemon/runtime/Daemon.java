@@ -37,7 +37,7 @@ public final class Daemon {
   public static void prepareProcess() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    Shortage.endWithoutThreads((_, failure) -> LOG.error("uncaught exception", failure));
+    ResourceExhaustion.endWithoutThreads((_, failure) -> LOG.error("uncaught exception", failure));
   }
 
   /// Parses `--config FILE`, runs `starter` and blocks until the process exits. The exit code is 1

@@ -17,16 +17,16 @@ import java.util.function.Supplier;
 /// Plain HTTP for monitoring, meant for the loopback address: `GET /health` answers JSON, `GET
 /// /metrics` the text format of Prometheus.
 public final class StatusPort implements AutoCloseable {
-  private static final int CONNECTIONS_MAX = 32;
+  private static final int MAX_CONNECTIONS = 32;
   private static final String REQUEST_SECONDS = "5";
-  private static final String ANSWER_SECONDS = "30";
+  private static final String RESPONSE_SECONDS = "30";
 
   static {
     // Java reads them once for the process, and has no bounds without them.
     Properties all = System.getProperties();
-    all.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(CONNECTIONS_MAX));
+    all.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
     all.putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
-    all.putIfAbsent("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
+    all.putIfAbsent("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS);
   }
 
   private final HttpServer http;
@@ -42,7 +42,7 @@ public final class StatusPort implements AutoCloseable {
   public StatusPort(HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
       throws StartRefusedException {
     try {
-      http = HttpServer.create(listen.socketAddress(), CONNECTIONS_MAX);
+      http = HttpServer.create(listen.socketAddress(), MAX_CONNECTIONS);
     } catch (IOException e) {
       throw new StartRefusedException(
           "cannot listen on " + listen + " (statusListen): " + e.getMessage(), e);

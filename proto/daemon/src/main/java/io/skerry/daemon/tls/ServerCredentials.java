@@ -68,7 +68,7 @@ public final class ServerCredentials {
 
   private static void refuseOpenToOthers(Path file) throws StartRefusedException {
     try {
-      if (SecretModes.openToOthers(file)) {
+      if (SecretFilePermissions.openToOthers(file)) {
         throw new StartRefusedException(
             "key " + file + " may be read by others; run: chmod 600 " + file);
       }

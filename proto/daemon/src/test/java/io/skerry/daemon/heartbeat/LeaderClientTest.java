@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.transport.net.Dialling;
+import io.skerry.transport.net.ChannelResolver;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,10 +17,11 @@ final class LeaderClientTest {
   /// gRPC throws this when it schedules a deadline on an event loop that has been shut down.
   @Test
   void rejectedExecutionDuringShutdownIsUnavailable(@TempDir Path directory) {
-    ManagedChannel channel = Dialling.to("127.0.0.1:1", "metadata").usePlaintext().build();
+    ManagedChannel channel = ChannelResolver.to("127.0.0.1:1", "metadata").usePlaintext().build();
     try {
       var leader =
-          new LeaderClient(_ -> channel, new KeptServers(List.of("127.0.0.1:1"), directory));
+          new LeaderClient(
+              _ -> channel, new PersistedServerList(List.of("127.0.0.1:1"), directory));
       StatusRuntimeException failure =
           assertThrows(
               StatusRuntimeException.class,

@@ -8,16 +8,16 @@ import java.util.Deque;
 /// one size, the one that is asked for: another one is when it has been so many times in a row, so
 /// that a single large message does not spoil it for all others.
 public final class ArrayPool {
-  private static final int OTHERS_MAX = 16;
+  private static final int MAX_OTHERS = 16;
 
-  private final long idleBytesMax;
+  private final long maxIdleBytes;
   private final Deque<byte[]> idle = new ArrayDeque<>();
   private int size;
   private int others;
 
-  /// @param idleBytesMax of arrays that nobody uses
-  public ArrayPool(long idleBytesMax) {
-    this.idleBytesMax = idleBytesMax;
+  /// @param maxIdleBytes of arrays that nobody uses
+  public ArrayPool(long maxIdleBytes) {
+    this.maxIdleBytes = maxIdleBytes;
   }
 
   /// An array of this length; what is in it is undefined.
@@ -33,7 +33,7 @@ public final class ArrayPool {
 
   private void follow(int length) {
     others = length == size ? 0 : others + 1;
-    if (size == 0 || others > OTHERS_MAX) {
+    if (size == 0 || others > MAX_OTHERS) {
       size = length;
       others = 0;
       idle.clear();
@@ -42,7 +42,7 @@ public final class ArrayPool {
 
   /// Nobody but the caller may hold the array any more.
   public synchronized void giveBack(byte[] array) {
-    if (array.length == size && (idle.size() + 1L) * size <= idleBytesMax) {
+    if (array.length == size && (idle.size() + 1L) * size <= maxIdleBytes) {
       idle.push(array);
     }
   }

@@ -20,7 +20,7 @@ import java.util.Optional;
 final class BulkMarshaller<M extends MessageLite>
     implements MethodDescriptor.Marshaller<BulkMessage<M>> {
   /// Of all that is no block: capabilities and addresses. Decoded it may take many times as much.
-  static final int ENVELOPE_BYTES_MAX = 16 << 10;
+  static final int MAX_ENVELOPE_BYTES = 16 << 10;
 
   private static final int POOLED_FROM = 1 << 16;
   private static final int STEP = 4096;
@@ -119,7 +119,7 @@ final class BulkMarshaller<M extends MessageLite>
 
   @SuppressWarnings("unchecked")
   private M envelope(byte[] bytes) throws IOException {
-    if (bytes.length > ENVELOPE_BYTES_MAX) {
+    if (bytes.length > MAX_ENVELOPE_BYTES) {
       throw new InvalidProtocolBufferException(bytes.length + " bytes are no blocks");
     }
     return bytes.length == 0 ? prototype : (M) prototype.getParserForType().parseFrom(bytes);

@@ -12,11 +12,11 @@ import io.skerry.proto.rpc.WriteFrame;
 /// The methods of the chunk service that carry blocks, with marshallers that do not copy them.
 public final class BulkMethods {
   /// What four fast streams have fetched ahead comes and goes by as much; small heaps keep less.
-  private static final long IDLE_BYTES_MAX =
+  private static final long MAX_IDLE_BYTES =
       Math.max(8 << 20, Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   /// For messages that are received. Whoever is done with one may give its array back.
-  private static final ArrayPool ARRAYS = new ArrayPool(IDLE_BYTES_MAX);
+  private static final ArrayPool ARRAYS = new ArrayPool(MAX_IDLE_BYTES);
 
   private static final MethodDescriptor<BulkMessage<WriteFrame>, Receipt> WRITE =
       ChunkServiceGrpc.getWriteMethod().toBuilder(
@@ -41,7 +41,7 @@ public final class BulkMethods {
 
   private static final MethodDescriptor<ReadRequest, BulkMessage<ReadFrame>> READ =
       ChunkServiceGrpc.getReadMethod().toBuilder(
-              new ShortMessages<>(ChunkServiceGrpc.getReadMethod().getRequestMarshaller()),
+              new SizeLimitedMessages<>(ChunkServiceGrpc.getReadMethod().getRequestMarshaller()),
               new BulkMarshaller<>(
                   ReadFrame.getDefaultInstance(), ReadFrame.BLOCKS_FIELD_NUMBER, ARRAYS))
           .build();

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /// any thread.
 public final class Congestion {
   /// Whatever a peer does or says, a wait gets only so many times as long.
-  private static final int STRETCH_MAX = 100;
+  private static final int MAX_STRETCH = 100;
 
   /// A loss is known when it is over, and counts so far back.
   private static final long BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -16,10 +16,10 @@ public final class Congestion {
   /// Congestion lasts while more than one part of the time in so many is lost.
   private static final int LASTING_PARTS = 4;
 
-  private static final long LASTING_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+  private static final long MAX_LASTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /// One long gap shows little: this process may have stood still.
-  private static final long SINGLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MAX_SINGLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final LongSupplier clock;
   private long countedUntil;
@@ -53,11 +53,11 @@ public final class Congestion {
     long open = Math.min(now - countedUntil, BACK_NANOS);
     long counted = Math.min(nanos, open);
     countedUntil = now - open + counted;
-    lost += counted - counted / STRETCH_MAX;
+    lost += counted - counted / MAX_STRETCH;
     long left = Math.max(0, lastsUntil - now);
     lastsUntil =
         now
             + Math.min(
-                LASTING_NANOS_MAX, left + LASTING_PARTS * Math.min(counted, SINGLE_NANOS_MAX));
+                MAX_LASTING_NANOS, left + LASTING_PARTS * Math.min(counted, MAX_SINGLE_NANOS));
   }
 }

@@ -18,8 +18,8 @@ final class CongestionMeter extends ChannelInboundHandlerAdapter {
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int HEADER_BYTES = 5;
-  private static final int TYPE_MIN = 20;
-  private static final int TYPE_MAX = 23;
+  private static final int MIN_TYPE = 20;
+  private static final int MAX_TYPE = 23;
 
   private final LongSupplier clock;
   private final LongConsumer lost;
@@ -68,7 +68,7 @@ final class CongestionMeter extends ChannelInboundHandlerAdapter {
   }
 
   private void header(int next) {
-    if (inHeader == 0 && (next < TYPE_MIN || next > TYPE_MAX)) {
+    if (inHeader == 0 && (next < MIN_TYPE || next > MAX_TYPE)) {
       return; // the answer of an HTTP proxy comes before the first record
     }
     length = (length << Byte.SIZE | next) & 0xffff;

@@ -7,10 +7,10 @@ import java.util.Optional;
 
 /// An address as configuration and certificates name it; IPv6 addresses stand in brackets.
 public record HostPort(String host, int port) {
-  private static final int PORT_MAX = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   public HostPort {
-    if (host.isEmpty() || port < 1 || port > PORT_MAX) {
+    if (host.isEmpty() || port < 1 || port > MAX_PORT) {
       throw new IllegalArgumentException("no address: host \"" + host + "\", port " + port);
     }
   }

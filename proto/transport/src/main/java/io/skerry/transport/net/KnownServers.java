@@ -9,7 +9,7 @@ import java.util.Set;
 /// The metadata servers as one process knows them: those of its configuration, and before them
 /// those that it was told last.
 public final class KnownServers {
-  private static final int SERVERS_MAX = 64;
+  private static final int MAX_SERVERS = 64;
 
   private final List<String> configured;
   private volatile List<String> told;
@@ -47,7 +47,7 @@ public final class KnownServers {
   /// @return whether it was believed
   public synchronized boolean learn(ServerList list) {
     List<String> usable = usable(list.getAddressesList());
-    if (list.getVersion() < version || usable.isEmpty() || usable.size() > SERVERS_MAX) {
+    if (list.getVersion() < version || usable.isEmpty() || usable.size() > MAX_SERVERS) {
       return false;
     }
     version = list.getVersion();

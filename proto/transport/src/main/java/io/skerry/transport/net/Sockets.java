@@ -53,7 +53,7 @@ public final class Sockets {
   /// the time.
   private static final int MEMORY_ORDER = 10;
 
-  private static final int ARENAS_MAX = 8;
+  private static final int MAX_ARENAS = 8;
 
   private static final ByteBufAllocator MEMORY =
       new PooledByteBufAllocator(
@@ -79,12 +79,12 @@ public final class Sockets {
 
   /// Each keeps a piece, and Netty reckons with pieces of half the size.
   private static int arenas(int ofNetty) {
-    return Math.min(ARENAS_MAX, (ofNetty + 1) / 2);
+    return Math.min(MAX_ARENAS, (ofNetty + 1) / 2);
   }
 
   /// TLS for these connections, and for no others.
   public static SslContext tls(SslContext context) {
-    return new ManyRecords(context);
+    return new BatchingSslEngine(context);
   }
 
   /// Where these connections take their buffers from.
@@ -153,7 +153,9 @@ public final class Sockets {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel connection = (Channel) accepted;
       if (connection.remoteAddress() instanceof InetSocketAddress from) {
-        connection.pipeline().addLast(Strangers.OF_PROCESS.watch(from.getAddress()));
+        connection
+            .pipeline()
+            .addLast(UnauthenticatedConnectionLimiter.OF_PROCESS.watch(from.getAddress()));
       }
       prepare.accept(connection);
       context.fireChannelRead(accepted);
@@ -164,7 +166,7 @@ public final class Sockets {
   private static final class Gathering extends ChannelInboundHandlerAdapter {
     private final Consumer<Opened> opened;
     private final Congestion congestion;
-    private Optional<CongestionNotes> notes = Optional.empty();
+    private Optional<CongestionFeedback> notes = Optional.empty();
 
     Gathering(Congestion congestion, Consumer<Opened> opened) {
       this.congestion = congestion;
@@ -195,7 +197,7 @@ public final class Sockets {
           context.pipeline().addBefore(own.name(), null, new Wrapping(tls));
         }
         widen(frames, own);
-        notes = Optional.of(new CongestionNotes(frames, own, congestion));
+        notes = Optional.of(new CongestionFeedback(frames, own, congestion));
         frames.decoder().frameListener(notes.get());
         opened.accept(new Opened(context.channel(), frames, congestion));
       }

@@ -59,7 +59,7 @@ public final class MutualTls {
   /// For a port that demands a certificate of this authority.
   public SslContext serverContext() throws SSLException {
     return finish(
-        SslContextBuilder.forServer(new OwnKey(key, this::chain))
+        SslContextBuilder.forServer(new InMemoryTlsKey(key, this::chain))
             .trustManager(authority)
             .clientAuth(ClientAuth.REQUIRE));
   }
@@ -68,8 +68,8 @@ public final class MutualTls {
   /// but the authority's fingerprint, so the authority's certificate is shown behind the server's
   /// own.
   public SslContext joinContext() throws SSLException {
-    OwnKey own =
-        new OwnKey(key, () -> Stream.concat(chain.stream(), Stream.of(authority)).toList());
+    InMemoryTlsKey own =
+        new InMemoryTlsKey(key, () -> Stream.concat(chain.stream(), Stream.of(authority)).toList());
     return finish(SslContextBuilder.forServer(own).clientAuth(ClientAuth.NONE));
   }
 
@@ -77,7 +77,7 @@ public final class MutualTls {
   public SslContext clientContext() throws SSLException {
     return finish(
         GrpcSslContexts.forClient()
-            .keyManager(new OwnKey(key, this::chain))
+            .keyManager(new InMemoryTlsKey(key, this::chain))
             .trustManager(authority));
   }
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param until when it ends to be
 /// @param token the access token that it was given for; empty for most
 public record PeerCertificate(
-    Optional<PeerIdentity> identity, Instant since, Instant until, Optional<ShownToken> token) {
-  /// What the caller showed, in every server call that passed {@link RoleGate}.
+    Optional<PeerIdentity> identity, Instant since, Instant until, Optional<PresentedToken> token) {
+  /// What the caller showed, in every server call that passed {@link AuthorizationInterceptor}.
   public static final Context.Key<PeerCertificate> SHOWN = Context.key("skerry-certificate");
 
   private static final String KEPT = PeerCertificate.class.getName();

@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Who a certificate says its holder is: the URI `skerry://CLUSTER/ROLE/NAME` among its alternative
 /// names.
 public record PeerIdentity(String cluster, Role role, String name) {
-  /// The identity of the caller, in every server call that passed {@link RoleGate}.
+  /// The identity of the caller, in every server call that passed {@link AuthorizationInterceptor}.
   public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
 
   private static final int URI_NAME = 6;
@@ -41,11 +41,13 @@ public record PeerIdentity(String cluster, Role role, String name) {
   }
 
   /// The access token that a certificate was given for; empty for most.
-  static Optional<ShownToken> token(X509Certificate certificate) {
+  static Optional<PresentedToken> token(X509Certificate certificate) {
     return uris(certificate).stream()
         .map(uri -> List.of(uri.split("/", -1)))
         .filter(parts -> parts.size() >= 5 && parts.get(3).equals(TOKEN))
-        .map(parts -> new ShownToken(parts.get(4), TokenScope.of(parts.subList(5, parts.size()))))
+        .map(
+            parts ->
+                new PresentedToken(parts.get(4), TokenScope.of(parts.subList(5, parts.size()))))
         .findFirst();
   }
 

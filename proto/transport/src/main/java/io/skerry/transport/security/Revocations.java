@@ -32,7 +32,7 @@ public final class Revocations {
 
   /// Whether a certificate is refused.
   public boolean refuse(PeerCertificate certificate) {
-    return certificate.token().map(ShownToken::id).filter(tokens::contains).isPresent()
+    return certificate.token().map(PresentedToken::id).filter(tokens::contains).isPresent()
         || certificate
             .identity()
             .map(it -> it.role().server() ? it.principal() : it.name())

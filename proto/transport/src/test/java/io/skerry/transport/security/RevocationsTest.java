@@ -48,7 +48,7 @@ class RevocationsTest {
         Optional.of(identity),
         before,
         Instant.MAX,
-        token.map(id -> new ShownToken(id, TokenScope.FULL)));
+        token.map(id -> new PresentedToken(id, TokenScope.FULL)));
   }
 
   @Test

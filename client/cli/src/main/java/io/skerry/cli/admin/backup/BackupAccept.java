@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -17,9 +17,9 @@ import picocli.CommandLine.Command;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin backup accept"})
 public final class BackupAccept implements Callable<Integer> {
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupAccept(Shell shell) {
+  public BackupAccept(CommandContext shell) {
     this.shell = shell;
   }
 

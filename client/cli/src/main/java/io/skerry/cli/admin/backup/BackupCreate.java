@@ -1,10 +1,10 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.BackupStatus;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin backup create --keep 7 -f /backups/latest.skerry"
     })
 public final class BackupCreate implements Callable<Integer> {
-  private static final int DAYS_MAX = 3_650;
+  private static final int MAX_DAYS = 3_650;
 
   @Parameters(paramLabel = "FILE", description = "Where to write it, best on another machine.")
   private String file = "";
@@ -50,27 +50,27 @@ public final class BackupCreate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupCreate(Shell shell) {
+  public BackupCreate(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (days < 1 || days > DAYS_MAX) {
-      throw Failure.usage("--keep must be between 1 and " + DAYS_MAX + " days");
+    if (days < 1 || days > MAX_DAYS) {
+      throw CommandException.usage("--keep must be between 1 and " + MAX_DAYS + " days");
     }
     Path target = shell.local(file);
     if (Files.isDirectory(target)) {
-      throw Failure.of(file + ": is a directory; name the file to write");
+      throw CommandException.of(file + ": is a directory; name the file to write");
     }
     if (!force && Files.exists(target)) {
-      throw Failure.of(file + ": exists already (use -f to replace it)");
+      throw CommandException.of(file + ": exists already (use -f to replace it)");
     }
-    Path folder = target.getParent();
-    if (folder == null || !Files.isDirectory(folder)) {
-      throw Failure.of(folder + ": no such directory");
+    Path dir = target.getParent();
+    if (dir == null || !Files.isDirectory(dir)) {
+      throw CommandException.of(dir + ": no such directory");
     }
     return AsAdmin.run(
         shell, cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.ClusterAdmin;
@@ -24,9 +24,9 @@ public final class BackupList implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupList(Shell shell) {
+  public BackupList(CommandContext shell) {
     this.shell = shell;
   }
 

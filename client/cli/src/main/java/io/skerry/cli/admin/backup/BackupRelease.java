@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,9 +18,9 @@ public final class BackupRelease implements Callable<Integer> {
   @Parameters(paramLabel = "ID", description = "As: skerry backup list shows it.")
   private long id;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public BackupRelease(Shell shell) {
+  public BackupRelease(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.key;
 
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
@@ -61,9 +61,9 @@ public final class KeyAdd implements Callable<Integer> {
       description = "Certificates that the service's is checked by (default: those of Java).")
   private String authority = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyAdd(Shell shell) {
+  public KeyAdd(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -78,7 +78,7 @@ public final class KeyAdd implements Callable<Integer> {
     }
     KeyStoreText text = store.read();
     if (text.entries().stream().anyMatch(known -> known.name().equals(entry.name()))) {
-      throw Failure.of(store.path() + " has master key " + entry.name() + " already");
+      throw CommandException.of(store.path() + " has master key " + entry.name() + " already");
     }
     store.write(text.with(entry));
     Terminal terminal = shell.terminal();
@@ -97,7 +97,7 @@ public final class KeyAdd implements Callable<Integer> {
 
   private KeyStoreText.Entry kept() {
     if (token.isEmpty()) {
-      throw Failure.usage("--transit needs --token-file FILE");
+      throw CommandException.usage("--transit needs --token-file FILE");
     }
     try {
       return new KeyStoreText.Transit(
@@ -108,7 +108,7 @@ public final class KeyAdd implements Callable<Integer> {
           shell.local(token).toString(),
           authority.isEmpty() ? "" : shell.local(authority).toString());
     } catch (IllegalArgumentException e) {
-      throw Failure.usage("--transit: " + e.getMessage());
+      throw CommandException.usage("--transit: " + e.getMessage());
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.key;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MasterKeyStatus;
@@ -27,9 +27,9 @@ public final class KeyDrop implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyDrop(Shell shell) {
+  public KeyDrop(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -45,7 +45,7 @@ public final class KeyDrop implements Callable<Integer> {
     MasterKeyStatus master = cluster.keys().master();
     for (MasterKeyStatus.Server server : master.servers()) {
       if (!server.up() || server.version() != master.version()) {
-        throw Failure.of(
+        throw CommandException.of(
             "metadata server %s may need a former master key to start again: %s"
                 .formatted(
                     server.name(),
@@ -55,7 +55,7 @@ public final class KeyDrop implements Callable<Integer> {
     List<String> names = text.entries().stream().map(KeyStoreText.Entry::name).toList();
     int used = names.indexOf(master.name());
     if (used < 0) {
-      throw Failure.of(
+      throw CommandException.of(
           "%s does not have master key %s, which the cluster uses"
               .formatted(store.path(), master.name()));
     }

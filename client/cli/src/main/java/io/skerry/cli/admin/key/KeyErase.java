@@ -3,9 +3,9 @@ package io.skerry.cli.admin.key;
 import io.skerry.cli.admin.AsAdmin;
 import io.skerry.cli.admin.backup.BackupList;
 import io.skerry.cli.admin.namespace.NamespaceShow;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.ErasedKeys;
@@ -38,9 +38,9 @@ public final class KeyErase implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyErase(Shell shell) {
+  public KeyErase(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -51,7 +51,7 @@ public final class KeyErase implements Callable<Integer> {
         cluster -> {
           String name = NamespaceShow.find(cluster, namespace).name();
           if (!confirmation.equals(name)) {
-            throw Failure.usage(
+            throw CommandException.usage(
                 "this makes every file in /%s unreadable for ever; if you want that: --confirm %s"
                     .formatted(name, name));
           }

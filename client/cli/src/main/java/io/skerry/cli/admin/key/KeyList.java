@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.key;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
@@ -23,9 +23,9 @@ public final class KeyList implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyList(Shell shell) {
+  public KeyList(CommandContext shell) {
     this.shell = shell;
   }
 

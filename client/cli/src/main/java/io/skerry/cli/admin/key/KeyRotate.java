@@ -2,9 +2,9 @@ package io.skerry.cli.admin.key;
 
 import io.skerry.cli.admin.AsAdmin;
 import io.skerry.cli.admin.namespace.NamespaceShow;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.MasterKeyStatus;
@@ -40,16 +40,16 @@ public final class KeyRotate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyRotate(Shell shell) {
+  public KeyRotate(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (master == !namespace.isEmpty()) {
-      throw Failure.usage("name a namespace, or use --master");
+      throw CommandException.usage("name a namespace, or use --master");
     }
     return master ? AsAdmin.run(shell, this::rotateMaster) : rotateNamespace();
   }
@@ -58,7 +58,7 @@ public final class KeyRotate implements Callable<Integer> {
     int before = cluster.keys().master().version();
     MasterKeyStatus now = cluster.keys().rotateMaster();
     if (now.version() == before) {
-      throw Failure.of(
+      throw CommandException.of(
           "everything is under master key %s, the newest; add one: skerry key add FILE"
               .formatted(now.name()));
     }

@@ -2,9 +2,9 @@ package io.skerry.cli.admin.key;
 
 import io.skerry.cli.admin.AsAdmin;
 import io.skerry.cli.admin.namespace.NamespaceShow;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
 import java.io.IOException;
@@ -26,9 +26,9 @@ public final class KeyShow implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public KeyShow(Shell shell) {
+  public KeyShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -44,7 +44,8 @@ public final class KeyShow implements Callable<Integer> {
         cluster.keys().list().stream()
             .filter(known -> known.namespace().equals(name))
             .findFirst()
-            .orElseThrow(() -> Failure.of("/" + name + " has no key yet; try again in a moment"));
+            .orElseThrow(
+                () -> CommandException.of("/" + name + " has no key yet; try again in a moment"));
     shell.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.words(key));
   }
 }

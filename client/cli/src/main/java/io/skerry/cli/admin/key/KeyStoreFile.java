@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,12 +20,12 @@ import java.util.Set;
 record KeyStoreFile(Path path) {
   KeyStoreText read() throws IOException {
     if (!Files.isRegularFile(path)) {
-      throw Failure.of(path + ": no such file");
+      throw CommandException.of(path + ": no such file");
     }
     try {
       return KeyStoreText.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (IllegalArgumentException e) {
-      throw Failure.of(path + ": " + e.getMessage());
+      throw CommandException.of(path + ": " + e.getMessage());
     }
   }
 
@@ -51,8 +51,8 @@ record KeyStoreFile(Path path) {
           .setOwner(Files.getOwner(path));
     }
     Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel folder = FileChannel.open(path.toAbsolutePath().getParent())) {
-      folder.force(true);
+    try (FileChannel dir = FileChannel.open(path.toAbsolutePath().getParent())) {
+      dir.force(true);
     }
   }
 }

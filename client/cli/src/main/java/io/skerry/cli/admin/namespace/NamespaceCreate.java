@@ -1,14 +1,14 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -76,16 +76,16 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceCreate(Shell shell) {
+  public NamespaceCreate(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (!mode.matches("[0-7]{1,4}")) {
-      throw Failure.usage("invalid mode: \"" + mode + '"');
+      throw CommandException.usage("invalid mode: \"" + mode + '"');
     }
     NamespaceUpdate settings = settings();
     NamespaceSpec plain =
@@ -93,8 +93,8 @@ public final class NamespaceCreate implements Callable<Integer> {
             .withOwner(owner)
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
-            .withCopies(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
-            .withSites(settings.sites().orElse(SiteCopies.ANYWHERE))
+            .withReplicas(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
+            .withSites(settings.sites().orElse(SiteReplicas.ANYWHERE))
             .withOwnGroup(ownGroup);
     NamespaceSpec sized = settings.inlineThreshold().map(plain::withInline).orElse(plain);
     NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
@@ -103,10 +103,10 @@ public final class NamespaceCreate implements Callable<Integer> {
         cluster -> {
           boolean single =
               replicas.isEmpty()
-                  && spec.minCopies() <= 1
+                  && spec.minReplicas() <= 1
                   && spec.sites().anywhere()
                   && singleNode(cluster);
-          NamespaceStatus made = cluster.createNamespace(single ? spec.withCopies(1, 1) : spec);
+          NamespaceStatus made = cluster.createNamespace(single ? spec.withReplicas(1, 1) : spec);
           String words =
               "created /"
                   + made.name()

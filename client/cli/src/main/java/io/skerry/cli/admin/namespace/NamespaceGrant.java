@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
@@ -41,9 +41,9 @@ public final class NamespaceGrant implements Callable<Integer> {
   @Parameters(index = "2", paramLabel = "ROLE", description = "owner, writer, reader or none.")
   private String role = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceGrant(Shell shell) {
+  public NamespaceGrant(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -52,7 +52,9 @@ public final class NamespaceGrant implements Callable<Integer> {
     NamespaceRole wanted =
         NamespaceRole.ofWord(role)
             .orElseThrow(
-                () -> Failure.usage("no role \"" + role + "\": owner, writer, reader or none"));
+                () ->
+                    CommandException.usage(
+                        "no role \"" + role + "\": owner, writer, reader or none"));
     return AsAdmin.run(
         shell,
         cluster -> {

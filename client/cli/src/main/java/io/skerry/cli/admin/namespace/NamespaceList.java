@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
@@ -25,9 +25,9 @@ public final class NamespaceList implements Callable<Integer> {
   @Option(names = "--json", description = "A JSON array.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceList(Shell shell) {
+  public NamespaceList(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -49,7 +49,7 @@ public final class NamespaceList implements Callable<Integer> {
           namespace.owner(),
           namespace.group(),
           octal(namespace),
-          namespace.minCopies() + " of " + namespace.copies(),
+          namespace.minReplicas() + " of " + namespace.replicas(),
           namespace.metadataGroup());
     }
     table.print(shell.terminal());
@@ -90,6 +90,6 @@ public final class NamespaceList implements Callable<Integer> {
         "codedBytes",
         namespace.codedBytes(),
         "recodingBytes",
-        namespace.recodingBytes());
+        namespace.transcodeBytes());
   }
 }

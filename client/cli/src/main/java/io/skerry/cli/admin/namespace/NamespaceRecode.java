@@ -1,12 +1,12 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -38,25 +38,25 @@ public final class NamespaceRecode implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceRecode(Shell shell) {
+  public NamespaceRecode(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::recode);
+    return AsAdmin.run(shell, this::transcode);
   }
 
-  private void recode(ClusterAdmin cluster) throws IOException {
+  private void transcode(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = NamespaceShow.find(cluster, name);
-    long bytes = stop ? cluster.stopRecoding(found.name()) : cluster.startRecoding(found.name());
-    Object answer =
+    long bytes = stop ? cluster.stopTranscode(found.name()) : cluster.startTranscode(found.name());
+    Object response =
         Json.object("name", found.name(), "recoding", !stop && bytes != 0, "bytesLeft", bytes);
     shell
         .terminal()
-        .line(json ? Json.text(answer) : "/" + found.name() + ": " + words(found, bytes));
+        .line(json ? Json.text(response) : "/" + found.name() + ": " + words(found, bytes));
   }
 
   private String words(NamespaceStatus namespace, long bytes) {
@@ -64,7 +64,7 @@ public final class NamespaceRecode implements Callable<Integer> {
     if (stop) {
       return bytes == 0 ? "was not being recoded" : "stopped; " + size + " stay as they are";
     }
-    String target = namespace.coding().map(Coding::toString).orElse("copies");
+    String target = namespace.coding().map(ErasureScheme::toString).orElse("copies");
     return bytes == 0
         ? "nothing lies in fragments"
         : "workers bring " + size + " to " + target + "; skerry health says what is left";

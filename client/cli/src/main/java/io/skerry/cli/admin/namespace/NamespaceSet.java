@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceUpdate;
@@ -54,9 +54,9 @@ public final class NamespaceSet implements Callable<Integer> {
       description = "The settings to change. Either all are applied or none.")
   private List<String> assignments = new ArrayList<>();
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceSet(Shell shell) {
+  public NamespaceSet(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -82,11 +82,11 @@ public final class NamespaceSet implements Callable<Integer> {
     for (String assignment : assignments) {
       String[] parts = assignment.split("=", 2);
       if (parts.length != 2) {
-        throw Failure.usage("expected KEY=VALUE, not \"" + assignment + '"');
+        throw CommandException.usage("expected KEY=VALUE, not \"" + assignment + '"');
       }
       NamespaceSetting setting = NamespaceSetting.ofKey(parts[0]);
       if (!settings.add(setting)) {
-        throw Failure.usage("duplicate key \"" + setting.key() + '"');
+        throw CommandException.usage("duplicate key \"" + setting.key() + '"');
       }
       setting.parse(update, parts[1]);
     }
@@ -132,7 +132,7 @@ public final class NamespaceSet implements Callable<Integer> {
     if (!before.sites().equals(after.sites())) {
       shell.terminal().line("data moves in the background; see: skerry health");
       shell.terminal().line("take a new backup: existing backups refer to the old sites");
-    } else if (before.copies() != after.copies()) {
+    } else if (before.replicas() != after.replicas()) {
       shell.terminal().line("existing data is copied in the background; see: skerry health");
     }
   }

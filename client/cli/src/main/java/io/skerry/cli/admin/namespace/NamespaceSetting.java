@@ -1,13 +1,13 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.config.SitesText;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.config.SiteReplicasFormat;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteCopies;
+import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -24,21 +24,22 @@ public enum NamespaceSetting {
       "Replicas of each chunk. Can only be raised, which also raises min-replicas to at"
           + " least 2 by default. Existing data is copied in the background.",
       (update, text) -> update.replicas(count(text)),
-      it -> Integer.toString(it.copies())),
+      it -> Integer.toString(it.replicas())),
   MIN_REPLICAS(
       "min-replicas",
       "N",
       "Replicas that must be durable before a write is acknowledged. Writes to open files"
           + " may fail when it changes.",
       (update, text) -> update.minReplicas(count(text)),
-      it -> Integer.toString(it.minCopies())),
+      it -> Integer.toString(it.minReplicas())),
   SITES(
       "sites",
       "SITE=N,...|anywhere",
       "Replicas at each site. Can be changed only if the namespace was created with"
           + " --sites. The old sites keep receiving data until the move completes.",
       (update, text) ->
-          update.sites(text.equals("anywhere") ? SiteCopies.ANYWHERE : SitesText.parse(text)),
+          update.sites(
+              text.equals("anywhere") ? SiteReplicas.ANYWHERE : SiteReplicasFormat.parse(text)),
       it -> it.sites().toString()),
   ERASURE_CODING(
       "erasure-coding",
@@ -46,7 +47,7 @@ public enum NamespaceSetting {
       "Encode chunks of at least 1 MiB into K data and M parity shards, each on a different"
           + " node. To convert existing shards, run: skerry namespace recode.",
       NamespaceSetting::parseErasureCoding,
-      it -> it.coding().map(Coding::toString).orElse("none")),
+      it -> it.coding().map(ErasureScheme::toString).orElse("none")),
   ERASURE_CODING_AFTER(
       "erasure-coding-after",
       "DURATION",
@@ -156,12 +157,12 @@ public enum NamespaceSetting {
   /// @throws Failure if the value is malformed
   void parse(NamespaceUpdate.Builder update, String text) {
     if (text.isEmpty()) {
-      throw Failure.usage("missing value; expected " + usage());
+      throw CommandException.usage("missing value; expected " + usage());
     }
     try {
       parser.accept(update, text);
-    } catch (Failure e) {
-      throw Failure.usage(e.line() + "; expected " + usage());
+    } catch (CommandException e) {
+      throw CommandException.usage(e.line() + "; expected " + usage());
     }
   }
 
@@ -171,7 +172,8 @@ public enum NamespaceSetting {
   static NamespaceSetting ofKey(String key) {
     List<String> keys = Stream.of(values()).map(NamespaceSetting::key).toList();
     if (!keys.contains(key)) {
-      throw Failure.usage("unknown key \"" + key + "\"; valid keys: " + String.join(", ", keys));
+      throw CommandException.usage(
+          "unknown key \"" + key + "\"; valid keys: " + String.join(", ", keys));
     }
     return Stream.of(values()).filter(it -> it.key.equals(key)).findFirst().orElseThrow();
   }
@@ -187,7 +189,7 @@ public enum NamespaceSetting {
     if (text.equals("none")) {
       update.disableErasureCoding();
     } else {
-      update.erasureCoding(Coding.parse(text).orElseThrow(() -> invalid("scheme", text)));
+      update.erasureCoding(ErasureScheme.parse(text).orElseThrow(() -> invalid("scheme", text)));
     }
   }
 
@@ -212,7 +214,7 @@ public enum NamespaceSetting {
     return (bytes >> (10 * unit)) + List.of("", "K", "M", "G", "T", "P", "E").get(unit);
   }
 
-  private static Failure invalid(String kind, String text) {
-    return Failure.usage("invalid " + kind + ": \"" + text + '"');
+  private static CommandException invalid(String kind, String text) {
+    return CommandException.usage("invalid " + kind + ": \"" + text + '"');
   }
 }

@@ -1,10 +1,10 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
@@ -28,9 +28,9 @@ public final class NamespaceShow implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NamespaceShow(Shell shell) {
+  public NamespaceShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -63,13 +63,13 @@ public final class NamespaceShow implements Callable<Integer> {
             + ", current voters "
             + String.join(",", voters));
     if (found.codedBytes() != 0) {
-      String left = ", up to " + Quantity.ofBytes(found.recodingBytes()) + " left to recode";
+      String left = ", up to " + Quantity.ofBytes(found.transcodeBytes()) + " left to recode";
       terminal.line(
           "erasure-coded:  "
               + Quantity.ofBytes(found.codedBytes())
-              + (found.recodingBytes() == 0 ? "" : left));
+              + (found.transcodeBytes() == 0 ? "" : left));
     }
-    int lost = found.minCopies() - 1;
+    int lost = found.minReplicas() - 1;
     terminal.line(
         lost < 1
             ? "survives:       no guarantee: writes are acknowledged with one replica"
@@ -86,6 +86,6 @@ public final class NamespaceShow implements Callable<Integer> {
     return cluster.namespaces().stream()
         .filter(namespace -> namespace.name().equals(plain))
         .findFirst()
-        .orElseThrow(() -> Failure.of("/" + plain + ": no such namespace"));
+        .orElseThrow(() -> CommandException.of("/" + plain + ": no such namespace"));
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,9 +20,9 @@ public final class NodeDrain implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeDrain(Shell shell) {
+  public NodeDrain(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import picocli.CommandLine.Command;
 
 /// Takes a metadata server's vote.
@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node learner m4"})
 public final class NodeLearner extends NodeVote {
-  public NodeLearner(Shell shell) {
+  public NodeLearner(CommandContext shell) {
     super(shell, false);
   }
 }

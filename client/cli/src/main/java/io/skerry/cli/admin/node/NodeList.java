@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
@@ -32,9 +32,9 @@ public final class NodeList implements Callable<Integer> {
           .thenComparingInt(node -> node.name().length())
           .thenComparing(ClusterDescription.Node::name);
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeList(Shell shell) {
+  public NodeList(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,9 +28,9 @@ public final class NodeMaintenance implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "TIME", description = "Like 30m or 2h, at most 7d.")
   private String time = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeMaintenance(Shell shell) {
+  public NodeMaintenance(CommandContext shell) {
     this.shell = shell;
   }
 

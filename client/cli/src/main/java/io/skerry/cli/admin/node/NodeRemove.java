@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin node remove m1"
     })
 public final class NodeRemove implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(200);
 
   @Parameters(paramLabel = "NODE", description = "Name of the node.")
@@ -37,9 +37,9 @@ public final class NodeRemove implements Callable<Integer> {
   @Option(names = "--lost", description = "It is down and will not come back.")
   private boolean lost;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeRemove(Shell shell) {
+  public NodeRemove(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -50,18 +50,18 @@ public final class NodeRemove implements Callable<Integer> {
 
   /// A metadata server leaves group by group, within seconds if the others are well.
   private void awaitGone(ClusterAdmin cluster) throws IOException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (leaves(cluster)) {
       if (System.nanoTime() - end > 0) {
-        throw Failure.of(
+        throw CommandException.of(
             "%s is being removed, which takes longer than %d s; see: skerry explain %s"
-                .formatted(name, PATIENCE.toSeconds(), name));
+                .formatted(name, TIMEOUT.toSeconds(), name));
       }
       try {
         Thread.sleep(POLL.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw Failure.of("interrupted; " + name + " is being removed all the same");
+        throw CommandException.of("interrupted; " + name + " is being removed all the same");
       }
     }
   }

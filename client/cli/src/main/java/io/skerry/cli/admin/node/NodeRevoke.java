@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -22,9 +22,9 @@ public final class NodeRevoke implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node or worker.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeRevoke(Shell shell) {
+  public NodeRevoke(CommandContext shell) {
     this.shell = shell;
   }
 

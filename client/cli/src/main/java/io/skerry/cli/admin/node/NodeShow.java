@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
@@ -26,9 +26,9 @@ public final class NodeShow implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public NodeShow(Shell shell) {
+  public NodeShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -43,7 +43,8 @@ public final class NodeShow implements Callable<Integer> {
         cluster.describe().nodes().stream()
             .filter(known -> known.name().equals(name))
             .findFirst()
-            .orElseThrow(() -> Failure.of(name + ": no such server; see: skerry node list"));
+            .orElseThrow(
+                () -> CommandException.of(name + ": no such server; see: skerry node list"));
     if (json) {
       shell.terminal().line(Json.text(NodeList.json(node)));
       return;

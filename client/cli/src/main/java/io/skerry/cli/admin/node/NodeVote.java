@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Parameters;
@@ -11,10 +11,10 @@ abstract class NodeVote implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the metadata server.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
   private final boolean votes;
 
-  NodeVote(Shell shell, boolean votes) {
+  NodeVote(CommandContext shell, boolean votes) {
     this.shell = shell;
     this.votes = votes;
   }

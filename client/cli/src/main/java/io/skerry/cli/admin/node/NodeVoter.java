@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import picocli.CommandLine.Command;
 
 /// Gives a metadata server a vote.
@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node voter m4"})
 public final class NodeVoter extends NodeVote {
-  public NodeVoter(Shell shell) {
+  public NodeVoter(CommandContext shell) {
     super(shell, true);
   }
 }

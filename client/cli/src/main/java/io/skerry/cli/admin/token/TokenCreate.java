@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
@@ -37,10 +37,10 @@ import picocli.CommandLine.Parameters;
     })
 public final class TokenCreate implements Callable<Integer> {
   private static final int VALID_MINUTES = 60;
-  private static final int VALID_MINUTES_MAX = 7 * 24 * 60;
+  private static final int MAX_VALID_MINUTES = 7 * 24 * 60;
   private static final String ACCESS = "access";
   private static final int ACCESS_MINUTES = 24 * 60;
-  private static final int ACCESS_MINUTES_MAX = 30 * 24 * 60;
+  private static final int MAX_ACCESS_MINUTES = 30 * 24 * 60;
 
   @Parameters(
       index = "0",
@@ -79,30 +79,30 @@ public final class TokenCreate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TokenCreate(Shell shell) {
+  public TokenCreate(CommandContext shell) {
     this.shell = shell;
   }
 
   @Override
   public Integer call() throws IOException {
     if (role.equals(ACCESS)) {
-      return access(valid(ACCESS_MINUTES, ACCESS_MINUTES_MAX));
+      return access(valid(ACCESS_MINUTES, MAX_ACCESS_MINUTES));
     }
     if (readOnly || !namespace.isEmpty()) {
-      throw Failure.usage("--read-only and --namespace are for access tokens");
+      throw CommandException.usage("--read-only and --namespace are for access tokens");
     }
     Role wanted =
         Role.ofWord(role)
             .orElseThrow(
                 () ->
-                    Failure.usage(
+                    CommandException.usage(
                         "role is metadata, storage, worker, user, admin or access: " + role));
     if (name.isEmpty()) {
-      throw Failure.usage("the name of the server or user is missing");
+      throw CommandException.usage("the name of the server or user is missing");
     }
-    Duration valid = valid(VALID_MINUTES, VALID_MINUTES_MAX);
+    Duration valid = valid(VALID_MINUTES, MAX_VALID_MINUTES);
     // For a server --site says where it will stand, not where this client does.
     String site = wanted.server() ? shell.globals().site().orElse("a") : "";
     String at = wanted.server() ? rack.orElse("r1") : "";
@@ -117,7 +117,7 @@ public final class TokenCreate implements Callable<Integer> {
   private Duration valid(int preset, int most) {
     int wanted = minutes.orElse(preset);
     if (wanted < 1 || wanted > most) {
-      throw Failure.usage("--valid must be between 1 and " + most + " minutes");
+      throw CommandException.usage("--valid must be between 1 and " + most + " minutes");
     }
     return Duration.ofMinutes(wanted);
   }

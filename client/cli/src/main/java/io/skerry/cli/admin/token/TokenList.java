@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterAdmin;
@@ -30,9 +30,9 @@ public final class TokenList implements Callable<Integer> {
   @Option(names = "--json", description = "A JSON array.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TokenList(Shell shell) {
+  public TokenList(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Shell;
+import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,9 +27,9 @@ public final class TokenRevoke implements Callable<Integer> {
       description = "Whose it is (default: one's own); others are for administrators.")
   private String user = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TokenRevoke(Shell shell) {
+  public TokenRevoke(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterAdmin;
@@ -35,9 +35,9 @@ public final class TokenShow implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public TokenShow(Shell shell) {
+  public TokenShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -55,7 +55,8 @@ public final class TokenShow implements Callable<Integer> {
             .findFirst()
             .orElseThrow(
                 () ->
-                    Failure.of("no access token of this user has that id; see: skerry token list"));
+                    CommandException.of(
+                        "no access token of this user has that id; see: skerry token list"));
     if (json) {
       shell.terminal().line(Json.text(TokenList.json(token)));
       return;

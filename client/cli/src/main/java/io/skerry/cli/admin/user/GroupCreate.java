@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -29,9 +29,9 @@ public final class GroupCreate implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public GroupCreate(Shell shell) {
+  public GroupCreate(CommandContext shell) {
     this.shell = shell;
   }
 

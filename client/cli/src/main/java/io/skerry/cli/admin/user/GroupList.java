@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserGroup;
@@ -24,9 +24,9 @@ public final class GroupList implements Callable<Integer> {
   @Option(names = "--json", description = "A JSON array.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public GroupList(Shell shell) {
+  public GroupList(CommandContext shell) {
     this.shell = shell;
   }
 

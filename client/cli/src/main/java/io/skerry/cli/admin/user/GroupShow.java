@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
@@ -29,9 +29,9 @@ public final class GroupShow implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public GroupShow(Shell shell) {
+  public GroupShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -46,7 +46,8 @@ public final class GroupShow implements Callable<Integer> {
         cluster.groups().stream()
             .filter(known -> known.name().equals(name))
             .findFirst()
-            .orElseThrow(() -> Failure.of(name + ": no such group; see: skerry group list"));
+            .orElseThrow(
+                () -> CommandException.of(name + ": no such group; see: skerry group list"));
     List<String> members =
         cluster.users().stream()
             .filter(user -> user.gid() == group.gid() || user.groups().contains(name))

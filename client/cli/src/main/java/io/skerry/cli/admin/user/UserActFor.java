@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.UserAccount;
@@ -46,9 +46,9 @@ public final class UserActFor implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "USERS", description = "For whom.")
   private String users = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UserActFor(Shell shell) {
+  public UserActFor(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -82,12 +82,12 @@ public final class UserActFor implements Callable<Integer> {
   private static IdRange range(String word) {
     Matcher matcher = RANGE.matcher(word);
     if (!matcher.matches()) {
-      throw Failure.usage("\"" + word + "\" is no user, number or range of numbers");
+      throw CommandException.usage("\"" + word + "\" is no user, number or range of numbers");
     }
     long first = Long.parseLong(matcher.group(1));
     long last = matcher.group(2) == null ? first : Long.parseLong(matcher.group(2));
     if (last < first || last > Integer.MAX_VALUE) {
-      throw Failure.usage(
+      throw CommandException.usage(
           word + ": a range goes from a number to a higher one, at most 2147483647");
     }
     return new IdRange((int) first, (int) last);

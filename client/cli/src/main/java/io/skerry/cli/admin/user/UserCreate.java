@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.util.List;
@@ -33,9 +33,9 @@ public final class UserCreate implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UserCreate(Shell shell) {
+  public UserCreate(CommandContext shell) {
     this.shell = shell;
   }
 

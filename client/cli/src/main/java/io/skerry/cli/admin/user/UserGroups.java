@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.util.List;
@@ -36,9 +36,9 @@ public final class UserGroups implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "GROUPS", description = "All further groups.")
   private String groups = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UserGroups(Shell shell) {
+  public UserGroups(CommandContext shell) {
     this.shell = shell;
   }
 

@@ -1,8 +1,8 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -29,9 +29,9 @@ public final class UserRevoke implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UserRevoke(Shell shell) {
+  public UserRevoke(CommandContext shell) {
     this.shell = shell;
   }
 

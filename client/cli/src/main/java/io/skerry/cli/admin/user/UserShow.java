@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.user;
 
 import io.skerry.cli.admin.AsAdmin;
-import io.skerry.cli.shell.Failure;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Shell;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
@@ -26,9 +26,9 @@ public final class UserShow implements Callable<Integer> {
   @Option(names = "--json", description = "One JSON object.")
   private boolean json;
 
-  private final Shell shell;
+  private final CommandContext shell;
 
-  public UserShow(Shell shell) {
+  public UserShow(CommandContext shell) {
     this.shell = shell;
   }
 
@@ -43,7 +43,7 @@ public final class UserShow implements Callable<Integer> {
         cluster.users().stream()
             .filter(known -> known.name().equals(name))
             .findFirst()
-            .orElseThrow(() -> Failure.of(name + ": no such user; see: skerry user list"));
+            .orElseThrow(() -> CommandException.of(name + ": no such user; see: skerry user list"));
     if (json) {
       shell.terminal().line(Json.text(UserList.json(user)));
       return;

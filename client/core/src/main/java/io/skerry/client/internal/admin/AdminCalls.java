@@ -4,9 +4,9 @@ import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.BackgroundJob;
 import io.skerry.client.admin.Backups;
-import io.skerry.client.admin.CheckFinding;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.Keys;
@@ -54,8 +54,8 @@ import io.skerry.proto.rpc.SetUserGroupsRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.WhoAmIRequest;
-import io.skerry.proto.types.Coding;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
@@ -86,19 +86,19 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public long examine(Consumer<CheckFinding> found) throws SkerryException {
+  public long examine(Consumer<FsckFinding> found) throws SkerryException {
     return backups.check(found);
   }
 
   @Override
-  public long examineContents(List<String> without, Consumer<CheckFinding> found)
+  public long examineContents(List<String> without, Consumer<FsckFinding> found)
       throws SkerryException {
     return backups.checkContents(without, found);
   }
 
   @Override
   public ClusterDescription describe() throws SkerryException {
-    return ClusterTranslation.description(
+    return ClusterMapper.description(
         calls.queryCluster(
             ClusterServiceGrpc.getDescribeClusterMethod(),
             DescribeClusterRequest.getDefaultInstance()));
@@ -106,7 +106,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public HealthReport health() throws SkerryException {
-    return ClusterTranslation.health(
+    return ClusterMapper.health(
         calls.queryCluster(
             ClusterServiceGrpc.getHealthMethod(), HealthRequest.getDefaultInstance()));
   }
@@ -119,9 +119,9 @@ public final class AdminCalls implements ClusterAdmin {
             .setOwner(spec.owner())
             .setGroup(spec.group())
             .setMode(spec.mode())
-            .setCopies(spec.copies())
-            .addAllSites(spec.sites().ofCopies())
-            .setMinCopies(spec.minCopies())
+            .setCopies(spec.replicas())
+            .addAllSites(spec.sites().ofReplicas())
+            .setMinCopies(spec.minReplicas())
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());
     if (spec.ownGroup()) {
@@ -130,7 +130,7 @@ public final class AdminCalls implements ClusterAdmin {
     }
     spec.inlineBytes().ifPresent(namespace::setInlineBytes);
     spec.compression().ifPresent(wanted -> namespace.setCompression(wanted.number()));
-    return ClusterTranslation.namespace(
+    return ClusterMapper.namespace(
         calls
             .mutateCluster(
                 "namespace " + spec.name(),
@@ -152,7 +152,7 @@ public final class AdminCalls implements ClusterAdmin {
             .addAllNamespaces(names)
             .setPatch(encode(update))
             .build();
-    return ClusterTranslation.namespace(
+    return ClusterMapper.namespace(
         calls
             .administer(
                 ClusterServiceGrpc.getUpdateNamespaceMethod(),
@@ -166,8 +166,8 @@ public final class AdminCalls implements ClusterAdmin {
     update.minReplicas().ifPresent(patch::setMinReplicas);
     update
         .sites()
-        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.ofCopies())));
-    update.erasureCoding().map(Coding::toString).ifPresent(patch::setErasureCoding);
+        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.ofReplicas())));
+    update.erasureCoding().map(ErasureScheme::toString).ifPresent(patch::setErasureCoding);
     if (update.disableErasureCoding()) {
       patch.setErasureCoding("");
     }
@@ -183,11 +183,11 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public long startRecoding(String namespace) throws SkerryException {
-    return recode(RecodeRequest.newBuilder().setNamespace(namespace).build());
+  public long startTranscode(String namespace) throws SkerryException {
+    return transcode(RecodeRequest.newBuilder().setNamespace(namespace).build());
   }
 
-  private long recode(RecodeRequest template) throws SkerryException {
+  private long transcode(RecodeRequest template) throws SkerryException {
     return calls
         .administer(
             template.getNamespace(),
@@ -197,15 +197,15 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public long stopRecoding(String namespace) throws SkerryException {
-    return recode(RecodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
+  public long stopTranscode(String namespace) throws SkerryException {
+    return transcode(RecodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
   }
 
   @Override
   public NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException {
     RoleGrant grant = RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
-    return ClusterTranslation.namespace(
+    return ClusterMapper.namespace(
         calls
             .administer(
                 ClusterServiceGrpc.getGrantRoleMethod(),
@@ -226,13 +226,13 @@ public final class AdminCalls implements ClusterAdmin {
             ListNamespacesRequest.getDefaultInstance())
         .getNamespacesList()
         .stream()
-        .map(ClusterTranslation::namespace)
+        .map(ClusterMapper::namespace)
         .toList();
   }
 
   @Override
   public UserAccount revokeUser(String name) throws SkerryException {
-    return ClusterTranslation.user(
+    return ClusterMapper.user(
         calls
             .administer(
                 ClusterServiceGrpc.getRevokeUserMethod(),
@@ -242,7 +242,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException {
-    return ClusterTranslation.user(
+    return ClusterMapper.user(
         calls
             .mutateCluster(
                 "user " + name,
@@ -262,7 +262,7 @@ public final class AdminCalls implements ClusterAdmin {
     SetActingRequest.Builder template = SetActingRequest.newBuilder().setName(name);
     ranges.forEach(
         range -> template.addRangesBuilder().setFirst(range.first()).setLast(range.last()));
-    return ClusterTranslation.user(
+    return ClusterMapper.user(
         calls
             .administer(
                 ClusterServiceGrpc.getSetActingMethod(), id -> template.clone().setId(id).build())
@@ -273,7 +273,7 @@ public final class AdminCalls implements ClusterAdmin {
   public UserAccount setUserGroups(String name, List<String> groups) throws SkerryException {
     SetUserGroupsRequest.Builder template =
         SetUserGroupsRequest.newBuilder().setName(name).addAllGroups(groups);
-    return ClusterTranslation.user(
+    return ClusterMapper.user(
         calls
             .administer(
                 ClusterServiceGrpc.getSetUserGroupsMethod(),
@@ -288,7 +288,7 @@ public final class AdminCalls implements ClusterAdmin {
             ClusterServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance())
         .getUsersList()
         .stream()
-        .map(ClusterTranslation::user)
+        .map(ClusterMapper::user)
         .toList();
   }
 
@@ -349,7 +349,7 @@ public final class AdminCalls implements ClusterAdmin {
         calls.administer(
             AccessTokenServiceGrpc.getCreateAccessTokenMethod(),
             id -> template.toBuilder().setId(id).build());
-    return new NewAccessToken(reply.getToken(), ClusterTranslation.accessToken(reply.getInfo()));
+    return new NewAccessToken(reply.getToken(), ClusterMapper.accessToken(reply.getInfo()));
   }
 
   @Override
@@ -360,7 +360,7 @@ public final class AdminCalls implements ClusterAdmin {
             ListAccessTokensRequest.newBuilder().setUser(user).build())
         .getTokensList()
         .stream()
-        .map(ClusterTranslation::accessToken)
+        .map(ClusterMapper::accessToken)
         .toList();
   }
 
@@ -458,7 +458,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public UserAccount whoAmI() throws SkerryException {
-    return ClusterTranslation.user(
+    return ClusterMapper.user(
         calls
             .queryCluster(ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
             .getUser());
@@ -466,7 +466,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public UpgradeStatus upgrade() throws SkerryException {
-    return ClusterTranslation.upgrade(
+    return ClusterMapper.upgrade(
         calls.queryCluster(
             ClusterServiceGrpc.getDescribeUpgradeMethod(),
             DescribeUpgradeRequest.getDefaultInstance()));
@@ -474,7 +474,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public UpgradeStatus finalizeUpgrade() throws SkerryException {
-    return ClusterTranslation.upgrade(
+    return ClusterMapper.upgrade(
         calls.administer(
             ClusterServiceGrpc.getFinalizeUpgradeMethod(),
             id -> FinalizeUpgradeRequest.newBuilder().setId(id).build()));

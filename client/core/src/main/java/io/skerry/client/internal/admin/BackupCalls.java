@@ -3,7 +3,7 @@ package io.skerry.client.internal.admin;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
-import io.skerry.client.admin.CheckFinding;
+import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.AcceptRestoredReply;
@@ -43,13 +43,13 @@ import java.util.function.Function;
 /// Takes backups of the metadata: asks for them part by part, so that neither side holds more than
 /// one in memory. The parts are sealed by the service; nothing here can read them.
 final class BackupCalls implements Backups {
-  private static final Duration KEEP_MAX = Duration.ofDays(3_650);
+  private static final Duration MAX_KEEP = Duration.ofDays(3_650);
 
   /// A leader that dies takes what it knew of the reading with it: then it begins anew.
   private static final int ATTEMPTS = 3;
 
   /// Findings that are remembered, so that an examination which begins anew does not repeat them.
-  private static final int TOLD_MAX = 100_000;
+  private static final int MAX_TOLD = 100_000;
 
   private final MetadataCalls calls;
   private final SecureRandom random = new SecureRandom();
@@ -60,7 +60,7 @@ final class BackupCalls implements Backups {
 
   @Override
   public BackupStatus create(Path file, Duration keep) throws IOException {
-    if (keep.isNegative() || keep.compareTo(KEEP_MAX) > 0) {
+    if (keep.isNegative() || keep.compareTo(MAX_KEEP) > 0) {
       throw new IllegalArgumentException("keep " + keep);
     }
     long id =
@@ -117,8 +117,8 @@ final class BackupCalls implements Backups {
 
   private static void moveTo(Path file, Path fresh) throws IOException {
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent())) {
-      folder.force(true);
+    try (FileChannel dir = FileChannel.open(file.toAbsolutePath().getParent())) {
+      dir.force(true);
     }
   }
 
@@ -202,12 +202,12 @@ final class BackupCalls implements Backups {
   ///
   /// @param found told of each finding at once
   /// @return rows that were looked at
-  long check(Consumer<CheckFinding> found) throws SkerryException {
+  long check(Consumer<FsckFinding> found) throws SkerryException {
     return findings(BackupServiceGrpc.getCheckMethod(), part -> part, found);
   }
 
   /// The same for files of which not all can be read.
-  long checkContents(List<String> without, Consumer<CheckFinding> found) throws SkerryException {
+  long checkContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException {
     return findings(
         BackupServiceGrpc.getCheckContentsMethod(),
         part -> CheckContentsRequest.newBuilder().setPart(part).addAllWithout(without).build(),
@@ -217,14 +217,14 @@ final class BackupCalls implements Backups {
   private <Q> long findings(
       MethodDescriptor<Q, CheckReply> method,
       Function<CheckRequest, Q> question,
-      Consumer<CheckFinding> found)
+      Consumer<FsckFinding> found)
       throws SkerryException {
-    Set<CheckFinding> told = new HashSet<>();
+    Set<FsckFinding> told = new HashSet<>();
     for (int attempt = 1; ; attempt++) {
-      Set<CheckFinding> before = new HashSet<>(told);
-      Consumer<CheckFinding> news =
+      Set<FsckFinding> before = new HashSet<>(told);
+      Consumer<FsckFinding> news =
           finding -> {
-            if (told.size() < TOLD_MAX) {
+            if (told.size() < MAX_TOLD) {
               told.add(finding);
             }
             if (!before.contains(finding)) {
@@ -244,14 +244,14 @@ final class BackupCalls implements Backups {
   private <Q> long examine(
       MethodDescriptor<Q, CheckReply> method,
       Function<CheckRequest, Q> question,
-      Consumer<CheckFinding> found)
+      Consumer<FsckFinding> found)
       throws SkerryException {
     long reading = random.nextLong();
     for (long number = 0; ; number++) {
       CheckRequest part = CheckRequest.newBuilder().setReading(reading).setNumber(number).build();
       CheckReply reply = calls.queryCluster(method, question.apply(part));
       reply.getFindingsList().stream()
-          .map(finding -> new CheckFinding(finding.getSubject(), finding.getWhat()))
+          .map(finding -> new FsckFinding(finding.getSubject(), finding.getWhat()))
           .forEach(found);
       if (reply.getLast()) {
         return reply.getRows();

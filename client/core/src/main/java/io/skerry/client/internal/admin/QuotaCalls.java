@@ -1,6 +1,6 @@
 package io.skerry.client.internal.admin;
 
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.client.admin.DirectoryQuotas;
 import io.skerry.client.error.SkerryException;
@@ -29,7 +29,7 @@ public final class QuotaCalls implements DirectoryQuotas {
         calls.query(
             parsed,
             NamespaceServiceGrpc.getFindQuotaMethod(),
-            FindQuotaRequest.newBuilder().setFile(parsed.reference(Links.FOLLOW)).build());
+            FindQuotaRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW)).build());
     return Optional.of(reply)
         .filter(found -> found.getDirectory() != 0)
         .map(
@@ -49,7 +49,7 @@ public final class QuotaCalls implements DirectoryQuotas {
     RemotePath parsed = CheckedPaths.changeable(directory);
     SetDirectoryQuotaRequest template =
         SetDirectoryQuotaRequest.newBuilder()
-            .setDirectory(parsed.reference(Links.FOLLOW))
+            .setDirectory(parsed.reference(LinkPolicy.FOLLOW))
             .setBytesMax(bytes)
             .setInodesMax(inodes)
             .build();

@@ -17,7 +17,7 @@ public final class MemoryBudget {
   /// the time, and those who wait get nothing of it.
   private static final long CHUNK_BYTES = 4 << 20;
 
-  private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   /// So many chunks are written at once at least, and not many more streams go to a storage node.
   private static final int STEPS = 16;
@@ -25,7 +25,7 @@ public final class MemoryBudget {
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
   private static final int STORING_THREADS = 4;
 
-  private final Set<ChunkMemory> holders = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkReservation> holders = ConcurrentHashMap.newKeySet();
 
   /// Has a task for each holder at most.
   private final Executor storing =
@@ -56,17 +56,17 @@ public final class MemoryBudget {
     return bytes / STEPS;
   }
 
-  void heldBy(ChunkMemory holder) {
+  void heldBy(ChunkReservation holder) {
     holders.add(holder);
   }
 
-  void leftBy(ChunkMemory holder) {
+  void leftBy(ChunkReservation holder) {
     holders.remove(holder);
   }
 
   /// Has the chunks of idle writers stored, without waiting for it.
   public void reclaim() {
-    for (ChunkMemory holder : holders) {
+    for (ChunkReservation holder : holders) {
       if (holder.ask()) {
         storing.execute(holder::store);
       }
@@ -114,7 +114,7 @@ public final class MemoryBudget {
 
   /// The same, but not for writers that are not at work: the caller's thread may be theirs, too.
   boolean takeFromWriters(long wanted, long quietMillis) throws InterruptedException {
-    return take(wanted, quietMillis, () -> holders.stream().anyMatch(ChunkMemory::working));
+    return take(wanted, quietMillis, () -> holders.stream().anyMatch(ChunkReservation::working));
   }
 
   private boolean take(long wanted, long quietMillis, BooleanSupplier hope)
@@ -136,7 +136,7 @@ public final class MemoryBudget {
   /// How much longer somebody waits who began then.
   long left(long begin, long quiet, long now) {
     long since = Math.max(0, chunkEndedAt - begin);
-    return Math.min(since + quiet, WAIT_NANOS_MAX) - (now - begin);
+    return Math.min(since + quiet, MAX_WAIT_NANOS) - (now - begin);
   }
 
   public void giveBack(long taken) {

@@ -20,7 +20,7 @@ final class ListedEntries {
   /// An answer that comes with a page.
   ///
   /// @param marks that it hangs on
-  record Part(StatRequest question, StatReply answer, List<Long> marks) {}
+  record Part(StatRequest question, StatReply response, List<Long> marks) {}
 
   /// The grant that the parts are kept under.
   static Delegated grant(ListReply page) {
@@ -44,11 +44,11 @@ final class ListedEntries {
       }
       List<Long> marks = new ArrayList<>(way);
       marks.add(attributes.getInode());
-      StatReply answer =
+      StatReply response =
           StatReply.newBuilder().setAttributes(attributes).setIndex(page.getIndex()).build();
       FileRef.Builder child =
           request.getDirectory().toBuilder().addNames(entry.getName()).setFollow(false);
-      parts.add(new Part(StatRequest.newBuilder().setFile(child).build(), answer, marks));
+      parts.add(new Part(StatRequest.newBuilder().setFile(child).build(), response, marks));
     }
     return parts;
   }

@@ -3,16 +3,16 @@ package io.skerry.client.internal.content;
 import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.layout.ExtentPage;
-import io.skerry.client.internal.layout.PlacedChunk;
-import io.skerry.client.internal.layout.WantedPage;
+import io.skerry.client.internal.layout.ExtentPageRequest;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.namespace.MetadataCalls;
-import io.skerry.client.internal.namespace.StatusTranslation;
 import io.skerry.client.internal.path.RemotePath;
-import io.skerry.client.internal.session.Writers;
+import io.skerry.client.internal.session.ActiveWriters;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.AllocateChunksRequest;
 import io.skerry.proto.rpc.CloseForWriteRequest;
@@ -45,13 +45,13 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The metadata calls that reading and writing contents needs.
 public final class ContentCalls {
   private final MetadataCalls calls;
-  private final SpareChunks spares;
+  private final SpareChunkPool spares;
 
-  public ContentCalls(MetadataCalls calls, Leftovers leftovers) {
-    this(calls, new SpareChunks(leftovers::add));
+  public ContentCalls(MetadataCalls calls, UnusedAllocationReleaser leftovers) {
+    this(calls, new SpareChunkPool(leftovers::add));
   }
 
-  private ContentCalls(MetadataCalls calls, SpareChunks spares) {
+  private ContentCalls(MetadataCalls calls, SpareChunkPool spares) {
     this.calls = calls;
     this.spares = spares;
   }
@@ -63,11 +63,11 @@ public final class ContentCalls {
 
   /// Makes the file, or opens the one that is there if the options allow it.
   public WriteHandle openForWrite(RemotePath path, CreateOptions options) throws SkerryException {
-    return new WriterOpening(calls, spares).open(path, options);
+    return new WriterFactory(calls, spares).open(path, options);
   }
 
   /// Keeps chunks of a namespace that no storage node has heard of for the next writers.
-  public void keep(RemotePath path, Collection<PlacedChunk> unused) {
+  public void keep(RemotePath path, Collection<LocatedChunk> unused) {
     spares.keep(path.namespace(), unused);
   }
 
@@ -82,10 +82,10 @@ public final class ContentCalls {
                 .setKeys(files)
                 .addAllAvoidNodes(avoid));
     AllocateChunksReply reply = allocated.reply();
-    List<PlacedChunk> chunks = allocated.chunks();
+    List<LocatedChunk> chunks = allocated.chunks();
     List<WriteHandle> handles = new ArrayList<>(files);
     for (int i = 0; i < reply.getKeysCount(); i++) {
-      List<PlacedChunk> own = i < chunks.size() ? List.of(chunks.get(i)) : List.of();
+      List<LocatedChunk> own = i < chunks.size() ? List.of(chunks.get(i)) : List.of();
       handles.add(WriteHandle.unnamed(reply.getKeys(i), own, reply));
     }
     if (handles.isEmpty()) {
@@ -105,18 +105,18 @@ public final class ContentCalls {
             id ->
                 CreateFileRequest.newBuilder()
                     .setId(id)
-                    .setFile(path.reference(Links.KEEP))
+                    .setFile(path.reference(LinkPolicy.KEEP))
                     .setMode(options.mode())
                     .setUmask(options.umask())
                     .setContent(content)
                     .build());
     long filled = content.getChunksCount() > 0 ? 1 : 0;
     return new Committed(
-        StatusTranslation.status(path, reply.getAttributes()), WriteHandle.FIRST_VERSION + filled);
+        FileStatusMapper.status(path, reply.getAttributes()), WriteHandle.FIRST_VERSION + filled);
   }
 
   /// @param small whether chunks will do that no storage node takes
-  public List<PlacedChunk> allocate(
+  public List<LocatedChunk> allocate(
       RemotePath path, int chunks, Collection<Integer> avoid, boolean small)
       throws SkerryException {
     return allocate(
@@ -130,8 +130,8 @@ public final class ContentCalls {
 
   /// @param session that got the chunks
   private record Allocated(long session, AllocateChunksReply reply) {
-    List<PlacedChunk> chunks() {
-      return PlacedChunk.of(session, reply.getGrantsList(), reply.getNodesList());
+    List<LocatedChunk> chunks() {
+      return LocatedChunk.of(session, reply.getGrantsList(), reply.getNodesList());
     }
   }
 
@@ -164,7 +164,7 @@ public final class ContentCalls {
             NamespaceServiceGrpc.getCommitFileMethod(),
             id -> request.toBuilder().setId(id).build());
     return new Committed(
-        StatusTranslation.status(path, reply.getAttributes()), reply.getCommittedVersion());
+        FileStatusMapper.status(path, reply.getAttributes()), reply.getCommittedVersion());
   }
 
   /// Cuts or extends the file of this inode, which the path may no longer lead to.
@@ -179,14 +179,15 @@ public final class ContentCalls {
             inode,
             NamespaceServiceGrpc.getTruncateMethod(),
             id -> TruncateRequest.newBuilder().setId(id).setFile(file).setSize(size).build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   /// The file as it is now.
   public FileStatus stat(RemotePath path) throws SkerryException {
-    StatRequest request = StatRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build();
-    return StatusTranslation.status(
-        path, calls.queryPresent(path, Cacheable.STAT, request).getAttributes());
+    StatRequest request =
+        StatRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build();
+    return FileStatusMapper.status(
+        path, calls.queryPresent(path, CacheableQuery.STAT, request).getAttributes());
   }
 
   public FileStatus setMtime(RemotePath path, long inode, Instant mtime) throws SkerryException {
@@ -198,17 +199,17 @@ public final class ContentCalls {
                 SetAttributesRequest.newBuilder()
                     .setId(id)
                     .setFile(reference(path, inode))
-                    .setMtimeNanos(StatusTranslation.nanos(mtime))
+                    .setMtimeNanos(FileStatusMapper.nanos(mtime))
                     .build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   /// Whether the session that a chunk was given to can still commit it.
-  public boolean lives(RemotePath path, PlacedChunk chunk) {
+  public boolean lives(RemotePath path, LocatedChunk chunk) {
     return calls.lives(path.namespace(), chunk.session());
   }
 
-  public Writers writers() {
+  public ActiveWriters writers() {
     return calls.writers();
   }
 
@@ -225,7 +226,7 @@ public final class ContentCalls {
         id ->
             UnlinkRequest.newBuilder()
                 .setId(id)
-                .setFile(path.reference(Links.KEEP))
+                .setFile(path.reference(LinkPolicy.KEEP))
                 .setIfInode(inode)
                 .setIfVersion(WriteHandle.FIRST_VERSION)
                 .build());
@@ -283,7 +284,8 @@ public final class ContentCalls {
   }
 
   public long size(RemotePath path) throws SkerryException {
-    StatRequest request = StatRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build();
+    StatRequest request =
+        StatRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build();
     return calls
         .query(path, NamespaceServiceGrpc.getStatMethod(), request)
         .getAttributes()
@@ -293,11 +295,11 @@ public final class ContentCalls {
   public OpenFileReply open(RemotePath path) throws SkerryException {
     return calls.query(
         path,
-        Cacheable.OPEN,
-        OpenFileRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).build());
+        CacheableQuery.OPEN,
+        OpenFileRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build());
   }
 
-  private static OpenFileRequest.Builder request(FileRef file, WantedPage wanted) {
+  private static OpenFileRequest.Builder request(FileRef file, ExtentPageRequest wanted) {
     return OpenFileRequest.newBuilder()
         .setFile(file)
         .setFromOffset(wanted.from())
@@ -305,8 +307,8 @@ public final class ContentCalls {
   }
 
   /// Opens it so that the service holds it from this moment.
-  public OpenFileReply openHeld(RemotePath path, WantedPage wanted) throws SkerryException {
-    OpenFileRequest request = request(path.reference(Links.FOLLOW), wanted).build();
+  public OpenFileReply openHeld(RemotePath path, ExtentPageRequest wanted) throws SkerryException {
+    OpenFileRequest request = request(path.reference(LinkPolicy.FOLLOW), wanted).build();
     return calls.queryInSession(
         path,
         NamespaceServiceGrpc.getOpenFileMethod(),
@@ -318,11 +320,14 @@ public final class ContentCalls {
   /// @param held what an open of it was given
   /// @param fresh asks for a handle of a file that no path leads to
   public OpenFileReply open(
-      RemotePath path, long inode, ByteString held, Fresh fresh, WantedPage wanted)
+      RemotePath path, long inode, ByteString held, Fresh fresh, ExtentPageRequest wanted)
       throws SkerryException {
     try {
       OpenFileReply reply =
-          calls.query(path, Cacheable.OPEN, request(path.reference(Links.FOLLOW), wanted).build());
+          calls.query(
+              path,
+              CacheableQuery.OPEN,
+              request(path.reference(LinkPolicy.FOLLOW), wanted).build());
       if (reply.getAttributes().getInode() == inode) {
         return reply;
       }
@@ -361,27 +366,27 @@ public final class ContentCalls {
   /// Further extents, or fresh grants, of the version that is open, by a handle that has not
   /// expired.
   public OpenFileReply further(
-      RemotePath path, FileStatus status, WantedPage wanted, ByteString handle)
+      RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
       throws SkerryException {
     return reopen(path, status, wanted, reference(path, status.inode()), handle);
   }
 
   /// The same by a handle of any age, if the way to the file is still open; brings a new handle.
   public OpenFileReply renew(
-      RemotePath path, FileStatus status, WantedPage wanted, ByteString handle)
+      RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
       throws SkerryException {
     FileRef file = reference(path, status.inode()).toBuilder().setHandle(handle).build();
     return reopen(path, status, wanted, file, ByteString.EMPTY);
   }
 
   /// The same by the path, which may lead to something else by now.
-  public OpenFileReply again(RemotePath path, FileStatus status, WantedPage wanted)
+  public OpenFileReply again(RemotePath path, FileStatus status, ExtentPageRequest wanted)
       throws SkerryException {
-    return reopen(path, status, wanted, path.reference(Links.FOLLOW), ByteString.EMPTY);
+    return reopen(path, status, wanted, path.reference(LinkPolicy.FOLLOW), ByteString.EMPTY);
   }
 
   private OpenFileReply reopen(
-      RemotePath path, FileStatus status, WantedPage wanted, FileRef file, ByteString handle)
+      RemotePath path, FileStatus status, ExtentPageRequest wanted, FileRef file, ByteString handle)
       throws SkerryException {
     return calls.query(
         path,

@@ -1,9 +1,9 @@
 package io.skerry.client.internal.content;
 
-import io.skerry.client.internal.blockcache.BlockCache;
-import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.blockcache.DiskBlockCache;
+import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.buffer.MemoryBudget;
-import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.client.internal.storage.StorageNodeTracker;
 import io.skerry.transport.marshal.ArrayPool;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,16 +18,16 @@ import java.util.Optional;
 /// @param callTimeout how long a file keeps trying when no copy can be reached
 public record DataContext(
     ContentCalls calls,
-    OpenFiles open,
-    PreparedFiles prepared,
-    Leftovers leftovers,
+    OpenFileLeaseRenewer open,
+    PreallocatedFiles prepared,
+    UnusedAllocationReleaser leftovers,
     BatchWriters batches,
-    StorageNodes nodes,
+    StorageNodeTracker nodes,
     MemoryBudget budget,
     ArrayPool frames,
     ArrayPool ranges,
-    Optional<BlockCache> kept,
-    Optional<BlockMemory> memory,
+    Optional<DiskBlockCache> kept,
+    Optional<MemoryBlockCache> memory,
     int parallelism,
     Duration callTimeout) {
   /// The same with calls that are made for somebody else.

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.FileStatus;
 import io.skerry.client.internal.crypto.BlockCompressor;
 import io.skerry.client.internal.crypto.ContentKey;
-import io.skerry.client.internal.layout.PlacedChunk;
-import io.skerry.client.internal.storage.UploadTerms;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.storage.UploadRequirements;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.FileKey;
 import io.skerry.proto.rpc.WriteHandleReply;
@@ -30,10 +30,10 @@ public record WriteHandle(
     long version,
     long keyId,
     ContentKey key,
-    List<PlacedChunk> chunks,
+    List<LocatedChunk> chunks,
     int blockBytes,
     int chunkBytes,
-    int minCopies,
+    int minReplicas,
     int inlineBytes,
     BlockCompressor compressor,
     boolean allReceipts,
@@ -48,7 +48,7 @@ public record WriteHandle(
   static WriteHandle of(
       FileStatus status,
       WriteHandleReply reply,
-      List<PlacedChunk> chunks,
+      List<LocatedChunk> chunks,
       boolean created,
       long session) {
     return new WriteHandle(
@@ -73,7 +73,7 @@ public record WriteHandle(
   ///
   /// @param chunks to begin with
   public static WriteHandle unnamed(
-      FileKey key, List<PlacedChunk> chunks, AllocateChunksReply reply) {
+      FileKey key, List<LocatedChunk> chunks, AllocateChunksReply reply) {
     return new WriteHandle(
         Optional.empty(),
         /* created= */ true,
@@ -93,8 +93,9 @@ public record WriteHandle(
   }
 
   /// The write quorum may have been raised since the file was opened.
-  public UploadTerms terms(PlacedChunk chunk) {
-    return new UploadTerms(blockBytes, Math.max(minCopies, chunk.writeQuorum()), allReceipts);
+  public UploadRequirements terms(LocatedChunk chunk) {
+    return new UploadRequirements(
+        blockBytes, Math.max(minReplicas, chunk.writeQuorum()), allReceipts);
   }
 
   /// The inode, once the file has one.
@@ -113,7 +114,7 @@ public record WriteHandle(
         chunks,
         blockBytes,
         chunkBytes,
-        minCopies,
+        minReplicas,
         inlineBytes,
         compressor,
         /* allReceipts= */ true,

@@ -8,12 +8,12 @@ public final class BlockCompressor {
   public static final BlockCompressor NONE = new BlockCompressor(Compression.NONE.number());
 
   /// Of a file of a few lines there is nothing to save.
-  private static final int BYTES_MIN = 512;
+  private static final int MIN_BYTES = 512;
 
   /// What a block must save, as a part of its bytes: reading it costs more ever after.
-  private static final int SAVED_PART_MIN = 8;
+  private static final int MIN_SAVED_PART = 8;
 
-  private static final int PAUSE_MAX = 15;
+  private static final int MAX_PAUSE = 15;
 
   private final boolean wanted;
   private int pause;
@@ -29,7 +29,7 @@ public final class BlockCompressor {
   /// @param target may be written to from the offset to its end, whatever comes of it
   /// @return bytes of that form; 0 when the block shall stay as it is
   public int compress(byte[] plain, int from, int count, byte[] target, int offset) {
-    if (!wanted || count < BYTES_MIN || !Zstandard.available()) {
+    if (!wanted || count < MIN_BYTES || !Zstandard.available()) {
       return 0;
     }
     if (untried > 0) {
@@ -37,11 +37,11 @@ public final class BlockCompressor {
       return 0;
     }
     int bytes = Zstandard.compress(plain, from, count, target, offset);
-    if (bytes > 0 && bytes <= count - count / SAVED_PART_MIN) {
+    if (bytes > 0 && bytes <= count - count / MIN_SAVED_PART) {
       pause = 0;
       return bytes;
     }
-    pause = Math.min(PAUSE_MAX, 2 * pause + 1);
+    pause = Math.min(MAX_PAUSE, 2 * pause + 1);
     untried = pause;
     return 0;
   }

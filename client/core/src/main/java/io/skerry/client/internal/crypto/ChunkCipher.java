@@ -1,8 +1,8 @@
 package io.skerry.client.internal.crypto;
 
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Macs;
-import io.skerry.proto.types.SealedLayout;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import javax.crypto.AEADBadTagException;
@@ -13,40 +13,40 @@ import javax.crypto.spec.SecretKeySpec;
 /// Seals and opens the blocks of one chunk: AES-256-GCM under a key that only this chunk has, so
 /// that a block number can be the nonce. Chunk and block number are authenticated with the bytes.
 public final class ChunkCipher {
-  private static final int TAG_BITS = SealedLayout.TAG_BYTES * 8;
+  private static final int TAG_BITS = BlockLayout.TAG_BYTES * 8;
 
   /// Getting a cipher costs as much as sealing 4 KiB.
   private static final ThreadLocal<Cipher> CIPHER = ThreadLocal.withInitial(ChunkCipher::cipher);
 
-  private static final CipherPractice SEALING = new CipherPractice(Cipher.ENCRYPT_MODE);
-  private static final CipherPractice OPENING = new CipherPractice(Cipher.DECRYPT_MODE);
+  private static final CipherWarmup SEALING = new CipherWarmup(Cipher.ENCRYPT_MODE);
+  private static final CipherWarmup OPENING = new CipherWarmup(Cipher.DECRYPT_MODE);
 
   private final ChunkId chunk;
   private final SecretKeySpec key;
 
   public ChunkCipher(byte[] fileKey, ChunkId chunk) {
     this.chunk = chunk;
-    this.key = new SecretKeySpec(Macs.sign(fileKey, SealedLayout.chunkContext(chunk)), "AES");
+    this.key = new SecretKeySpec(Macs.sign(fileKey, BlockLayout.chunkContext(chunk)), "AES");
   }
 
   /// Writes ciphertext and tag of one block.
   ///
   /// @param plain on the heap; read by position and limit
   /// @param target has room for 16 bytes more at the offset
-  public void seal(int block, ByteBuffer plain, byte[] target, int offset) {
-    byte[] context = SealedLayout.associatedData(chunk, block);
-    seal(prepared(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
+  public void encrypt(int block, ByteBuffer plain, byte[] target, int offset) {
+    byte[] context = BlockLayout.associatedData(chunk, block);
+    encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
   }
 
   /// The same for a block that was compressed, which is said in what is authenticated.
   ///
   /// @param frame may lie in the target, at the offset
-  public void sealCompressed(int block, ByteBuffer frame, byte[] target, int offset) {
-    byte[] context = SealedLayout.associatedDataOfCompressed(chunk, block);
-    seal(prepared(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
+  public void encryptCompressed(int block, ByteBuffer frame, byte[] target, int offset) {
+    byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
+    encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
   }
 
-  private void seal(Cipher cipher, ByteBuffer plain, byte[] target, int offset) {
+  private void encrypt(Cipher cipher, ByteBuffer plain, byte[] target, int offset) {
     try {
       finish(cipher, plain, target, offset, SEALING);
     } catch (GeneralSecurityException e) {
@@ -56,22 +56,22 @@ public final class ChunkCipher {
 
   /// Writes the plaintext of one sealed block.
   ///
-  /// @param sealed on the heap; read by position and limit
+  /// @param encrypted on the heap; read by position and limit
   /// @return false when the block is not what was sealed
-  public boolean open(int block, ByteBuffer sealed, byte[] target, int offset) {
-    byte[] context = SealedLayout.associatedData(chunk, block);
-    return open(prepared(Cipher.DECRYPT_MODE, block, context), sealed, target, offset);
+  public boolean open(int block, ByteBuffer encrypted, byte[] target, int offset) {
+    byte[] context = BlockLayout.associatedData(chunk, block);
+    return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, offset);
   }
 
   /// The same for a block that was compressed: writes what it was compressed to.
-  public boolean openCompressed(int block, ByteBuffer sealed, byte[] target) {
-    byte[] context = SealedLayout.associatedDataOfCompressed(chunk, block);
-    return open(prepared(Cipher.DECRYPT_MODE, block, context), sealed, target, 0);
+  public boolean openCompressed(int block, ByteBuffer encrypted, byte[] target) {
+    byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
+    return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, 0);
   }
 
-  private boolean open(Cipher cipher, ByteBuffer sealed, byte[] target, int offset) {
+  private boolean open(Cipher cipher, ByteBuffer encrypted, byte[] target, int offset) {
     try {
-      finish(cipher, sealed, target, offset, OPENING);
+      finish(cipher, encrypted, target, offset, OPENING);
       return true;
     } catch (AEADBadTagException e) {
       return false;
@@ -81,7 +81,7 @@ public final class ChunkCipher {
   }
 
   private static void finish(
-      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherPractice practice)
+      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherWarmup practice)
       throws GeneralSecurityException {
     long began = System.nanoTime();
     int start = source.arrayOffset() + source.position();
@@ -92,7 +92,7 @@ public final class ChunkCipher {
   private Cipher prepared(int mode, int block, byte[] context) {
     try {
       Cipher cipher = CIPHER.get();
-      cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, SealedLayout.nonce(block)));
+      cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, BlockLayout.nonce(block)));
       cipher.updateAAD(context);
       return cipher;
     } catch (GeneralSecurityException e) {

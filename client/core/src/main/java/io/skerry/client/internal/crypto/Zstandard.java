@@ -12,11 +12,11 @@ public final class Zstandard {
   /// Higher ones cost far more than they save: docs/adr/0055-compression.md.
   private static final int LEVEL = 1;
 
-  private static final int IDLE_MAX = 16;
+  private static final int MAX_IDLE = 16;
   private static final BlockingQueue<ZstdCompressCtx> COMPRESSORS =
-      new ArrayBlockingQueue<>(IDLE_MAX);
+      new ArrayBlockingQueue<>(MAX_IDLE);
   private static final BlockingQueue<ZstdDecompressCtx> DECOMPRESSORS =
-      new ArrayBlockingQueue<>(IDLE_MAX);
+      new ArrayBlockingQueue<>(MAX_IDLE);
 
   private Zstandard() {}
 

@@ -7,7 +7,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.path.RemotePath;
-import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.rpc.CodedChunk;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.FileKey;
@@ -15,7 +15,7 @@ import io.skerry.proto.rpc.HoldChunksReply;
 import io.skerry.proto.rpc.InlineChunk;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.Coding;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,10 +55,10 @@ public record ExtentPage(
       int length,
       int chunkOffset,
       int chunkLength,
-      PlacedChunk placed,
+      LocatedChunk placed,
       ContentKey key,
       int blockBytes) {
-    private PlacedExtent in(Map<ChunkId, PlacedChunk> fresh) {
+    private PlacedExtent in(Map<ChunkId, LocatedChunk> fresh) {
       return new PlacedExtent(
           offset, length, chunkOffset, chunkLength, placed.renewed(fresh), key, blockBytes);
     }
@@ -67,8 +67,8 @@ public record ExtentPage(
   /// @param from the offset that was asked for
   public static ExtentPage of(RemotePath path, OpenFileReply reply, long from)
       throws SkerryException {
-    Map<ChunkId, PlacedChunk> chunks = new HashMap<>();
-    PlacedChunk.of(reply.getGrantsList(), reply.getNodesList())
+    Map<ChunkId, LocatedChunk> chunks = new HashMap<>();
+    LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
         .forEach(placed -> chunks.put(placed.chunk(), placed));
     for (InlineChunk inline : reply.getInlineList()) {
       InlineBlocks blocks = new InlineBlocks(inline.getSealed());
@@ -85,7 +85,7 @@ public record ExtentPage(
     long end = from;
     for (Extent extent : reply.getExtentsList()) {
       ChunkId chunk = id(extent.getChunk());
-      PlacedChunk placed = chunks.get(chunk);
+      LocatedChunk placed = chunks.get(chunk);
       ContentKey key = keys.get(extent.getKey());
       if (placed == null || key == null || !plausible(extent, reply)) {
         throw new SkerryException(
@@ -109,18 +109,24 @@ public record ExtentPage(
     List<ChunkId> inOrder =
         reply.getGrantsList().stream().map(grant -> id(grant.getChunk())).toList();
     return new ExtentPage(
-        from, to, extents, ElapsedTime.nanos(), inOrder, reply.getChunksProof(), reply.getLayout());
+        from,
+        to,
+        extents,
+        SuspendAwareClock.nanos(),
+        inOrder,
+        reply.getChunksProof(),
+        reply.getLayout());
   }
 
-  private static CodedPlaces places(CodedChunk coded, Map<ChunkId, PlacedChunk> chunks) {
-    Coding coding = new Coding(coded.getData(), coded.getParity());
+  private static ShardLocations places(CodedChunk coded, Map<ChunkId, LocatedChunk> chunks) {
+    ErasureScheme coding = new ErasureScheme(coded.getData(), coded.getParity());
     ChunkId first = id(coded.getFirst());
-    List<PlacedChunk> fragments = new ArrayList<>(coding.fragments());
-    for (int i = 0; i < coding.fragments(); i++) {
+    List<LocatedChunk> shards = new ArrayList<>(coding.shards());
+    for (int i = 0; i < coding.shards(); i++) {
       ChunkId id = new ChunkId(first.high(), first.low() + i);
-      fragments.add(chunks.getOrDefault(id, PlacedChunk.nowhere(id)));
+      shards.add(chunks.getOrDefault(id, LocatedChunk.nowhere(id)));
     }
-    return new CodedPlaces(coding, fragments);
+    return new ShardLocations(coding, shards);
   }
 
   private static ChunkId id(io.skerry.proto.rpc.ChunkId chunk) {
@@ -129,17 +135,17 @@ public record ExtentPage(
 
   /// The same with fresh grants, as far as the chunks are still there.
   public ExtentPage with(HoldChunksReply reply) {
-    Map<ChunkId, PlacedChunk> fresh = new HashMap<>();
-    PlacedChunk.of(reply.getGrantsList(), reply.getNodesList())
+    Map<ChunkId, LocatedChunk> fresh = new HashMap<>();
+    LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
         .forEach(placed -> fresh.put(placed.chunk(), placed));
     NavigableMap<Long, PlacedExtent> renewed = new TreeMap<>();
     extents.forEach((offset, extent) -> renewed.put(offset, extent.in(fresh)));
-    return new ExtentPage(from, to, renewed, ElapsedTime.nanos(), chunks, proof, layout);
+    return new ExtentPage(from, to, renewed, SuspendAwareClock.nanos(), chunks, proof, layout);
   }
 
   /// The same with grants that are not to be used any more.
   ExtentPage expired() {
-    long longAgo = ElapsedTime.nanos() - TimeUnit.DAYS.toNanos(1);
+    long longAgo = SuspendAwareClock.nanos() - TimeUnit.DAYS.toNanos(1);
     return new ExtentPage(from, to, extents, longAgo, chunks, proof, layout);
   }
 
@@ -162,7 +168,7 @@ public record ExtentPage(
       return false;
     }
     boolean stored = at(position).filter(run -> run.placed().inline().isEmpty()).isPresent();
-    return stored ? readable(grantedAtNanos) : PlacedChunk.usable(grantedAtNanos);
+    return stored ? readable(grantedAtNanos) : LocatedChunk.usable(grantedAtNanos);
   }
 
   /// Whether it has later grants for a range than that has.
@@ -174,7 +180,7 @@ public record ExtentPage(
 
   /// Whether a read may still be begun with grants of that time.
   public static boolean readable(long grantedAtNanos) {
-    return ElapsedTime.nanos() - grantedAtNanos < READABLE_NANOS;
+    return SuspendAwareClock.nanos() - grantedAtNanos < READABLE_NANOS;
   }
 
   /// The extent over this byte; empty in a hole.
@@ -200,7 +206,7 @@ public record ExtentPage(
   }
 
   private static long placeEnd(PlacedExtent extent, long at) {
-    return Math.min(extent.offset() + extent.length(), FileRange.fragmentEnd(extent, at));
+    return Math.min(extent.offset() + extent.length(), FileRange.shardEnd(extent, at));
   }
 
   private static List<Holder> holders(PlacedExtent extent, long at) {

@@ -17,7 +17,7 @@ public final class ExtentPages {
   private static final int GROWTH = 4;
 
   /// Extents of all pages together; one that has less than a few counts as a few.
-  private static final int KEPT_MAX = 4 * MANY;
+  private static final int MAX_KEPT = 4 * MANY;
 
   private final Deque<ExtentPage> pages = new ArrayDeque<>();
 
@@ -55,7 +55,7 @@ public final class ExtentPages {
     pages.removeIf(page -> page.from() == loaded.from());
     pages.addFirst(loaded);
     int kept = pages.stream().mapToInt(ExtentPages::weight).sum();
-    while (kept > KEPT_MAX && pages.size() > 1) {
+    while (kept > MAX_KEPT && pages.size() > 1) {
       kept -= weight(pages.removeLast());
     }
   }

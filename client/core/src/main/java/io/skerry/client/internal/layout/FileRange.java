@@ -1,8 +1,8 @@
 package io.skerry.client.internal.layout;
 
 import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
-import io.skerry.proto.types.Coding;
-import io.skerry.proto.types.SealedLayout;
+import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,13 +14,13 @@ import java.util.Optional;
 /// @param extent empty for a hole
 public record FileRange(long position, int length, Optional<PlacedExtent> extent) {
   /// Bytes in flight for one range; frames of about this size keep connections busy.
-  public static final int BYTES_MAX = 1 << 20;
+  public static final int MAX_BYTES = 1 << 20;
 
   /// The range at this position.
   ///
   /// @param wanted bytes, at least 1
   public static FileRange plan(ExtentPage page, long position, long wanted) {
-    int most = (int) Math.min(wanted, BYTES_MAX);
+    int most = (int) Math.min(wanted, MAX_BYTES);
     Optional<PlacedExtent> extent = page.at(position);
     if (extent.isEmpty()) {
       return new FileRange(
@@ -29,8 +29,8 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     PlacedExtent run = extent.get();
     int inChunk = inChunk(run, position);
     // Ranges after the first begin and end at blocks, so that no block is fetched twice.
-    int toMark = BYTES_MAX - inChunk % run.blockBytes();
-    long left = Math.min(run.offset() + run.length(), fragmentEnd(run, position)) - position;
+    int toMark = MAX_BYTES - inChunk % run.blockBytes();
+    long left = Math.min(run.offset() + run.length(), shardEnd(run, position)) - position;
     return new FileRange(position, (int) Math.min(Math.min(most, toMark), left), extent);
   }
 
@@ -59,7 +59,7 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     long end = Math.min(limit, run().offset() + run().length());
     long at = position + length;
     while (ranges.size() < most && at < end && inChunk(run(), at) % run().blockBytes() == 0) {
-      int bytes = (int) Math.min(BYTES_MAX, end - at);
+      int bytes = (int) Math.min(MAX_BYTES, end - at);
       ranges.add(new FileRange(at, bytes, extent));
       at += bytes;
     }
@@ -72,24 +72,23 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
 
   /// Where the fragment ends, as a position in the file, that has this byte of a chunk; where the
   /// chunk does if it lies in copies.
-  static long fragmentEnd(PlacedExtent run, long position) {
+  static long shardEnd(PlacedExtent run, long position) {
     int blocks = blocksOf(run);
     int end =
         run.placed()
             .coded()
-            .map(CodedPlaces::coding)
+            .map(ShardLocations::coding)
             .map(
                 coding -> {
-                  int fragment =
-                      coding.fragmentOf(blocks, inChunk(run, position) / run.blockBytes());
-                  return coding.firstBlock(blocks, fragment + 1);
+                  int shard = coding.shardOf(blocks, inChunk(run, position) / run.blockBytes());
+                  return coding.firstBlock(blocks, shard + 1);
                 })
             .orElse(blocks);
     return run.offset() - run.chunkOffset() + (long) end * run.blockBytes();
   }
 
   private static int blocksOf(PlacedExtent run) {
-    return SealedLayout.blocks(run.chunkLength(), run.blockBytes());
+    return BlockLayout.blocks(run.chunkLength(), run.blockBytes());
   }
 
   /// Blocks of the whole chunk.
@@ -98,8 +97,8 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
   }
 
   /// The fragment that has the range, of a chunk that lies in fragments.
-  public int fragment() {
-    return run().placed().coded().orElseThrow().coding().fragmentOf(chunkBlocks(), firstBlock());
+  public int shard() {
+    return run().placed().coded().orElseThrow().coding().shardOf(chunkBlocks(), firstBlock());
   }
 
   /// How the blocks are to be had of storage nodes.
@@ -108,12 +107,12 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     if (run.placed().coded().isEmpty()) {
       return new BlockRequest(run.placed().members(), firstBlock(), blocks(), run.blockBytes());
     }
-    CodedPlaces places = run.placed().coded().get();
+    ShardLocations places = run.placed().coded().get();
     return new BlockRequest(
-        places.fragments().get(fragment()).members(),
-        firstBlock() - places.coding().firstBlock(chunkBlocks(), fragment()),
+        places.shards().get(shard()).members(),
+        firstBlock() - places.coding().firstBlock(chunkBlocks(), shard()),
         blocks(),
-        Coding.fragmentBlockBytes(run.blockBytes()));
+        ErasureScheme.shardBlockBytes(run.blockBytes()));
   }
 
   public int firstBlock() {

@@ -4,7 +4,7 @@ import io.skerry.client.FileLock;
 import io.skerry.client.FileLocks;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.lock.OpenLocks.Before;
+import io.skerry.client.internal.lock.HandleLocks.Before;
 import java.util.function.Supplier;
 
 /// A lock acquired through an open file.

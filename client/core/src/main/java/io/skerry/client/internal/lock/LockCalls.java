@@ -3,7 +3,7 @@ package io.skerry.client.internal.lock;
 import static java.util.Objects.requireNonNull;
 
 import io.skerry.client.FileLocks;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.LockHolder;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Locks on files, and waiting for them.
 public final class LockCalls implements FileLocks {
   /// The service answers no later; a silent one is noticed soon.
-  private static final long WAIT_MILLIS_MAX = 2_000;
+  private static final long MAX_WAIT_MILLIS = 2_000;
 
   private final MetadataCalls calls;
   private final Sessions sessions;
@@ -54,7 +54,7 @@ public final class LockCalls implements FileLocks {
     RemotePath parsed = RemotePath.parse(path);
     FindLockRequest request =
         FindLockRequest.newBuilder()
-            .setFile(parsed.reference(Links.FOLLOW))
+            .setFile(parsed.reference(LinkPolicy.FOLLOW))
             .setLock(wish(wanted))
             .build();
     AtomicLong own = new AtomicLong();
@@ -138,7 +138,7 @@ public final class LockCalls implements FileLocks {
     AtomicReference<@Nullable Session> by = new AtomicReference<>();
     TakeLockRequest request =
         TakeLockRequest.newBuilder()
-            .setFile(path.reference(Links.FOLLOW))
+            .setFile(path.reference(LinkPolicy.FOLLOW))
             .setLock(wish(spec))
             .build();
     TakeLockReply reply =
@@ -147,7 +147,7 @@ public final class LockCalls implements FileLocks {
                 path.namespace(),
                 LockServiceGrpc.getTakeLockMethod(),
                 id -> request.toBuilder().setId(id).build(),
-                calls.behalf()),
+                calls.impersonation()),
             Optional.of(use),
             by::set);
     held.granted(use, requireNonNull(by.get()), reply.getHolding());
@@ -226,7 +226,8 @@ public final class LockCalls implements FileLocks {
   /// By its number, or as the service finds it.
   private HeldLocks.FileId file(RemotePath path) throws SkerryException {
     Optional<Long> numbered = path.numbered();
-    long inode = numbered.isPresent() ? numbered.get() : calls.stat(path, Links.FOLLOW, 0).inode();
+    long inode =
+        numbered.isPresent() ? numbered.get() : calls.stat(path, LinkPolicy.FOLLOW, 0).inode();
     return new HeldLocks.FileId(path.namespace(), inode);
   }
 
@@ -285,10 +286,10 @@ public final class LockCalls implements FileLocks {
   private AwaitLockReply await(RemotePath path, LockSpec spec, long leftMillis, long place)
       throws SkerryException, InterruptedException {
     long callMillis = sessions.callTimeout().toMillis();
-    long millis = Math.min(Math.min(leftMillis, WAIT_MILLIS_MAX), Math.max(1, callMillis / 2));
+    long millis = Math.min(Math.min(leftMillis, MAX_WAIT_MILLIS), Math.max(1, callMillis / 2));
     AwaitLockRequest request =
         AwaitLockRequest.newBuilder()
-            .setFile(path.reference(Links.FOLLOW))
+            .setFile(path.reference(LinkPolicy.FOLLOW))
             .setLock(wish(spec))
             .setWaitMillis((int) millis)
             .setPlace(place)

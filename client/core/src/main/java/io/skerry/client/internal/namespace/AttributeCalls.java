@@ -1,12 +1,12 @@
 package io.skerry.client.internal.namespace;
 
 import com.google.protobuf.ByteString;
-import io.skerry.client.AccessLists;
 import io.skerry.client.AclEntry;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.AclTag;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
@@ -39,9 +39,9 @@ public final class AttributeCalls implements FileAttributes {
         calls
             .query(
                 parsed,
-                Cacheable.ATTRIBUTE_NAMES,
+                CacheableQuery.ATTRIBUTE_NAMES,
                 ListExtendedAttributesRequest.newBuilder()
-                    .setFile(parsed.reference(Links.FOLLOW))
+                    .setFile(parsed.reference(LinkPolicy.FOLLOW))
                     .build())
             .getNamesList());
   }
@@ -52,9 +52,9 @@ public final class AttributeCalls implements FileAttributes {
     return calls
         .query(
             parsed,
-            Cacheable.ATTRIBUTE,
+            CacheableQuery.ATTRIBUTE,
             GetExtendedAttributeRequest.newBuilder()
-                .setFile(parsed.reference(Links.FOLLOW))
+                .setFile(parsed.reference(LinkPolicy.FOLLOW))
                 .setName(name)
                 .build())
         .getValue()
@@ -72,7 +72,7 @@ public final class AttributeCalls implements FileAttributes {
         id ->
             SetExtendedAttributeRequest.newBuilder()
                 .setId(id)
-                .setFile(parsed.reference(Links.FOLLOW))
+                .setFile(parsed.reference(LinkPolicy.FOLLOW))
                 .setName(name)
                 .setValue(bytes)
                 .setCreate(existing == Existing.MUST_NOT_EXIST)
@@ -89,21 +89,21 @@ public final class AttributeCalls implements FileAttributes {
         id ->
             RemoveExtendedAttributeRequest.newBuilder()
                 .setId(id)
-                .setFile(parsed.reference(Links.FOLLOW))
+                .setFile(parsed.reference(LinkPolicy.FOLLOW))
                 .setName(name)
                 .build());
   }
 
   @Override
-  public AccessLists acl(String path) throws SkerryException {
+  public FileAcls acl(String path) throws SkerryException {
     RemotePath parsed = parse(path);
     GetAclReply reply =
         calls.queryPresent(
             parsed,
-            Cacheable.ACL,
-            GetAclRequest.newBuilder().setFile(parsed.reference(Links.FOLLOW)).build());
-    return new AccessLists(
-        StatusTranslation.status(parsed, reply.getAttributes()),
+            CacheableQuery.ACL,
+            GetAclRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW)).build());
+    return new FileAcls(
+        FileStatusMapper.status(parsed, reply.getAttributes()),
         entries(parsed, reply.getAccessList()),
         entries(parsed, reply.getDefaultsList()));
   }
@@ -138,7 +138,9 @@ public final class AttributeCalls implements FileAttributes {
   private void setAcl(RemotePath path, boolean byDefault, List<AclEntry> entries)
       throws SkerryException {
     SetAclRequest.Builder request =
-        SetAclRequest.newBuilder().setFile(path.reference(Links.FOLLOW)).setByDefault(byDefault);
+        SetAclRequest.newBuilder()
+            .setFile(path.reference(LinkPolicy.FOLLOW))
+            .setByDefault(byDefault);
     for (AclEntry entry : entries) {
       request.addEntries(
           io.skerry.proto.rpc.AclEntry.newBuilder()

@@ -2,7 +2,7 @@ package io.skerry.client.internal.namespace;
 
 import io.skerry.client.ContentLocation;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.ListReply;
@@ -25,7 +25,9 @@ public record DirectoryPage(
   }
 
   public static ListRequest.Builder request(RemotePath directory, String after) {
-    return ListRequest.newBuilder().setDirectory(directory.reference(Links.FOLLOW)).setAfter(after);
+    return ListRequest.newBuilder()
+        .setDirectory(directory.reference(LinkPolicy.FOLLOW))
+        .setAfter(after);
   }
 
   public static DirectoryPage of(RemotePath directory, String after, ListReply reply) {
@@ -34,7 +36,7 @@ public record DirectoryPage(
     String last = after;
     for (Entry entry : reply.getEntriesList()) {
       last = entry.getName();
-      entries.add(StatusTranslation.status(prefix.concat(last), last, entry.getAttributes()));
+      entries.add(FileStatusMapper.status(prefix.concat(last), last, entry.getAttributes()));
     }
     return new DirectoryPage(
         entries, reply.getMore() && !entries.isEmpty(), last, ListedLocations.of(reply));

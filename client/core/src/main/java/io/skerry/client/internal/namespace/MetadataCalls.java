@@ -4,27 +4,27 @@ import com.google.protobuf.Message;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.skerry.client.FileStatus;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.cache.Asker;
-import io.skerry.client.internal.cache.Cacheable;
+import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.cache.Delegations;
-import io.skerry.client.internal.cache.OwnChange;
+import io.skerry.client.internal.cache.Principal;
+import io.skerry.client.internal.cache.SelfInvalidation;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
+import io.skerry.client.internal.session.ActiveWriters;
 import io.skerry.client.internal.session.HeldLocks;
 import io.skerry.client.internal.session.Mutation;
 import io.skerry.client.internal.session.Sessions;
-import io.skerry.client.internal.session.Writers;
-import io.skerry.client.internal.time.Pause;
+import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -40,8 +40,8 @@ public final class MetadataCalls {
   private final MetadataRouter router;
   private final Sessions sessions;
   private final Optional<Delegations> delegations;
-  private final Optional<Behalf> behalf;
-  private final Asker asker;
+  private final Optional<Impersonation> impersonation;
+  private final Principal principal;
 
   /// The delegations as far as he may use them: others have not asked for answers of some age.
   private final Optional<Delegations> memory;
@@ -56,29 +56,29 @@ public final class MetadataCalls {
       MetadataRouter router,
       Sessions sessions,
       Optional<Delegations> delegations,
-      Optional<Behalf> behalf) {
+      Optional<Impersonation> impersonation) {
     this.router = router;
     this.sessions = sessions;
     this.delegations = delegations;
-    this.behalf = behalf;
-    this.asker = new Asker(behalf);
-    this.memory = delegations.filter(kept -> behalf.isEmpty() || kept.linearizable());
+    this.impersonation = impersonation;
+    this.principal = new Principal(impersonation);
+    this.memory = delegations.filter(kept -> impersonation.isEmpty() || kept.linearizable());
   }
 
   /// The same calls, those on files being made for somebody else.
   public MetadataCalls actingFor(PosixUser user) {
-    Behalf other = new Behalf(user.uid(), user.gid(), user.groups());
+    Impersonation other = new Impersonation(user.uid(), user.gid(), user.groups());
     return new MetadataCalls(router, sessions, delegations, Optional.of(other));
   }
 
   /// Asks what may be answered from memory.
   public <Q extends Message, R extends Message> R query(
-      RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
+      RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
     if (memory.isEmpty() || path.pinned()) {
       return query(path, kind.method(), request);
     }
     try {
-      return memory.get().ask(path.namespace(), asker, kind, request);
+      return memory.get().ask(path.namespace(), principal, kind, request);
     } catch (CallFailedException e) {
       throw e.about(path.toString());
     }
@@ -86,7 +86,7 @@ public final class MetadataCalls {
 
   /// The same for what callers change and write back: never an answer of some age.
   public <Q extends Message, R extends Message> R queryPresent(
-      RemotePath path, Cacheable<Q, R> kind, Q request) throws SkerryException {
+      RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
     return delegations.filter(Delegations::linearizable).isPresent()
         ? query(path, kind, request)
         : query(path, kind.method(), request);
@@ -94,10 +94,10 @@ public final class MetadataCalls {
 
   /// Until when an answer of {@link #query} may be given again by somebody else; a moment that has
   /// passed if it may not.
-  public long keptUntilNanos(RemotePath path, Message request, Message answer) {
+  public long keptUntilNanos(RemotePath path, Message request, Message response) {
     return memory.isEmpty()
         ? System.nanoTime()
-        : memory.get().keptUntilNanos(path.namespace(), asker, request, answer);
+        : memory.get().keptUntilNanos(path.namespace(), principal, request, response);
   }
 
   /// Asks; safe to repeat.
@@ -105,7 +105,8 @@ public final class MetadataCalls {
       throws SkerryException {
     try {
       return router.call(
-          new RoutedCall<>(path.namespace(), method, request, false, router.deadline(), behalf));
+          new RoutedCall<>(
+              path.namespace(), method, request, false, router.deadline(), impersonation));
     } catch (CallFailedException e) {
       throw e.about(path.toString());
     }
@@ -120,15 +121,16 @@ public final class MetadataCalls {
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request)
       throws SkerryException {
-    Optional<OwnChange> own = memory.flatMap(kept -> kept.changing(asker, path, method));
+    Optional<SelfInvalidation> own = memory.flatMap(kept -> kept.changing(principal, path, method));
     Function<RequestId, Q> telling = id -> request.apply(own.map(it -> it.on(id)).orElse(id));
-    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, telling, behalf);
+    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, telling, impersonation);
     try {
       R reply = mutate(wanted, path.numbered().orElse(NO_INODE), subject);
-      own.ifPresent(OwnChange::decided);
+      own.ifPresent(SelfInvalidation::decided);
       return reply;
     } catch (SkerryException e) {
-      own.filter(it -> e.errorCode() == ErrorCode.ALREADY_EXISTS).ifPresent(OwnChange::decided);
+      own.filter(it -> e.errorCode() == ErrorCode.ALREADY_EXISTS)
+          .ifPresent(SelfInvalidation::decided);
       throw e;
     }
   }
@@ -138,7 +140,7 @@ public final class MetadataCalls {
   public <Q, R> R mutateFile(
       RemotePath path, long inode, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
-    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, request, behalf);
+    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, request, impersonation);
     return mutate(wanted, inode, path::toString);
   }
 
@@ -173,7 +175,7 @@ public final class MetadataCalls {
   }
 
   /// Those that the sessions tell of.
-  public Writers writers() {
+  public ActiveWriters writers() {
     return sessions.writers();
   }
 
@@ -182,8 +184,8 @@ public final class MetadataCalls {
     sessions.requireLocks(path, inode);
   }
 
-  public Optional<Behalf> behalf() {
-    return behalf;
+  public Optional<Impersonation> impersonation() {
+    return impersonation;
   }
 
   /// Changes something exactly once; a failure is about the path.
@@ -199,7 +201,7 @@ public final class MetadataCalls {
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     Deadline deadline = router.deadline();
-    Pause pause = new Pause(ALLOCATE_AGAIN_MILLIS);
+    Backoff pause = new Backoff(ALLOCATE_AGAIN_MILLIS);
     while (true) {
       try {
         return mutate(path, method, request);
@@ -231,7 +233,7 @@ public final class MetadataCalls {
       RemotePath path, MethodDescriptor<Q, R> method, LongFunction<Q> request)
       throws SkerryException {
     try {
-      return sessions.state(path.namespace(), method, request, behalf);
+      return sessions.state(path.namespace(), method, request, impersonation);
     } catch (CallFailedException e) {
       throw e.about(path.toString());
     }
@@ -277,11 +279,11 @@ public final class MetadataCalls {
   /// Returns the status of a file, from the cache if possible.
   ///
   /// @param rights without which it is refused: read 4, write 2, execute 1
-  public FileStatus stat(RemotePath path, Links links, int rights) throws SkerryException {
+  public FileStatus stat(RemotePath path, LinkPolicy links, int rights) throws SkerryException {
     StatRequest request =
         StatRequest.newBuilder().setFile(path.reference(links)).setRights(rights).build();
-    StatReply reply = query(path, Cacheable.STAT, request);
-    return StatusTranslation.status(path, reply.getAttributes());
+    StatReply reply = query(path, CacheableQuery.STAT, request);
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   public Sessions sessions() {
@@ -293,7 +295,7 @@ public final class MetadataCalls {
     return memory;
   }
 
-  public Asker asker() {
-    return asker;
+  public Principal principal() {
+    return principal;
   }
 }

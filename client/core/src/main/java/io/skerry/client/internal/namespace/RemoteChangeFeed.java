@@ -2,7 +2,7 @@ package io.skerry.client.internal.namespace;
 
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.FeedEvent;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// the cursor, so any server answers a retry identically.
 public final class RemoteChangeFeed implements ChangeFeed {
   /// The service answers no later; a silent one is noticed soon.
-  private static final int WAIT_MILLIS_MAX = 2_000;
+  private static final int MAX_WAIT_MILLIS = 2_000;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -58,7 +58,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
       long began = System.nanoTime();
       while (true) {
         long left = Math.max(0, timeout.minusNanos(System.nanoTime() - began).toMillis());
-        Page page = follow(path, root, place, (int) Math.min(left, WAIT_MILLIS_MAX));
+        Page page = follow(path, root, place, (int) Math.min(left, MAX_WAIT_MILLIS));
         place = page.place();
         behind = page.behind();
         if (!page.events().isEmpty() || (left == 0 && behind == 0)) {
@@ -164,7 +164,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
   /// @param from empty: the present end
   private Page locate(RemotePath path, Optional<Place> from) throws SkerryException {
     FollowRequest.Builder request =
-        FollowRequest.newBuilder().setFile(path.reference(Links.FOLLOW));
+        FollowRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW));
     Page now = page(path, ask(path, request.build()));
     if (from.isEmpty()) {
       return now;

@@ -67,8 +67,8 @@ public final class TrashCalls implements Trash {
         namespace,
         entry.getNumber(),
         path.toString(),
-        StatusTranslation.status(path, entry.getAttributes()),
-        StatusTranslation.instant(entry.getRemovedNanos()),
+        FileStatusMapper.status(path, entry.getAttributes()),
+        FileStatusMapper.instant(entry.getRemovedNanos()),
         entry.getRemovedBy(),
         entry.getParent(),
         entry.getInPlace());
@@ -101,7 +101,7 @@ public final class TrashCalls implements Trash {
                     .setNumber(file.number())
                     .setTarget(reference)
                     .build());
-    return StatusTranslation.status(path, reply.getAttributes());
+    return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override

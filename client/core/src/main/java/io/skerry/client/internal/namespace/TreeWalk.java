@@ -24,14 +24,14 @@ import java.util.concurrent.RejectedExecutionException;
 /// Fetches the first pages of the directories that a walk in depth comes to next (ADR 0122). It
 /// stops by itself when nobody goes on.
 public final class TreeWalk {
-  static final int CALLS_MAX = 16;
-  static final int PAGES_MAX = 1_024;
+  static final int MAX_CALLS = 16;
+  static final int MAX_PAGES = 1_024;
 
   /// Entries and locations in pages that are ahead; calls under way may add theirs.
-  static final int HELD_MAX = 20_000;
+  static final int MAX_HELD = 20_000;
 
   /// A walk never waits for them: what they have not begun it does itself.
-  public static final Executor THREADS = Timers.daemons("skerry-walk", 2 * CALLS_MAX, PAGES_MAX);
+  public static final Executor THREADS = Timers.daemons("skerry-walk", 2 * MAX_CALLS, MAX_PAGES);
 
   private final Pages pages;
   private final int levels;
@@ -42,7 +42,7 @@ public final class TreeWalk {
   private final NavigableMap<long[], Ahead> ahead = new TreeMap<>(Arrays::compare);
 
   /// Grows with the walk: many look for a first file only.
-  private int pagesMax;
+  private int maxPages;
 
   private int held;
   private int calls;
@@ -69,7 +69,7 @@ public final class TreeWalk {
     passed.values().forEach(page -> held -= page.weight);
     passed.clear();
     known.headMap(place, true).clear();
-    pagesMax = Math.min(PAGES_MAX, pagesMax + CALLS_MAX);
+    maxPages = Math.min(MAX_PAGES, maxPages + MAX_CALLS);
     goAhead();
     return there;
   }
@@ -96,7 +96,7 @@ public final class TreeWalk {
   }
 
   private synchronized void goAhead() {
-    while (!known.isEmpty() && calls < CALLS_MAX && ahead.size() < pagesMax && held < HELD_MAX) {
+    while (!known.isEmpty() && calls < MAX_CALLS && ahead.size() < maxPages && held < MAX_HELD) {
       Map.Entry<long[], String> next = known.pollFirstEntry();
       Ahead page = new Ahead(next.getKey(), next.getValue());
       try {

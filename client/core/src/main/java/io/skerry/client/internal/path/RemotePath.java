@@ -1,6 +1,6 @@
 package io.skerry.client.internal.path;
 
-import io.skerry.client.Links;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.types.ErrorCode;
@@ -117,8 +117,8 @@ public record RemotePath(
     return !pin.equals(Pin.NONE);
   }
 
-  private static SkerryException refused(String path, String why) {
-    return new SkerryException(ErrorCode.INVALID_ARGUMENT, path, path + ": " + why);
+  private static SkerryException refused(String path, String reason) {
+    return new SkerryException(ErrorCode.INVALID_ARGUMENT, path, path + ": " + reason);
   }
 
   private static String printable(String text) {
@@ -164,7 +164,7 @@ public record RemotePath(
   }
 
   public FileRef reference() {
-    return reference(Links.KEEP);
+    return reference(LinkPolicy.KEEP);
   }
 
   /// The inode that it names by number, and nothing below it.
@@ -173,14 +173,14 @@ public record RemotePath(
   }
 
   /// The file as requests name it.
-  public FileRef reference(Links links) {
+  public FileRef reference(LinkPolicy links) {
     FileRef.Builder file =
         FileRef.newBuilder()
             .setNamespace(namespace)
             .addAllNames(names)
             .setExpected(pin.inode())
             .setExpectedDirectory(pin.directory())
-            .setFollow(links == Links.FOLLOW && !pinned());
+            .setFollow(links == LinkPolicy.FOLLOW && !pinned());
     start.ifPresent(inode -> file.setBase(inode.inode()));
     if (names.isEmpty()) {
       start.ifPresent(inode -> file.setHandle(inode.handle()));

@@ -6,16 +6,16 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.ReadRange;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
-import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.crypto.PlaintextRange;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.layout.ExtentPage;
+import io.skerry.client.internal.layout.ExtentPageRequest;
 import io.skerry.client.internal.layout.ExtentPages;
 import io.skerry.client.internal.layout.FileRange;
-import io.skerry.client.internal.layout.WantedPage;
-import io.skerry.client.internal.namespace.StatusTranslation;
+import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
-import io.skerry.client.internal.time.Pause;
+import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
@@ -35,9 +35,9 @@ public final class ContentReader {
   private final DataContext context;
   private final RemotePath path;
   private final FileStatus status;
-  private final ReadHold hold;
+  private final ReadLease hold;
   private final ExtentPages pages = new ExtentPages();
-  private final ReadStreak streak = new ReadStreak();
+  private final SequentialReadDetector streak = new SequentialReadDetector();
 
   /// What threads wait for, so that closing ends their waiting; and whether their stream is closed.
   private final Map<RangeFetch, BooleanSupplier> awaited = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ public final class ContentReader {
   /// @param position of the bytes that will be read first
   public static ContentReader openHeld(
       DataContext context, RemotePath path, long position, int length) throws SkerryException {
-    OpenFileReply reply = context.calls().openHeld(path, WantedPage.over(position, length));
+    OpenFileReply reply = context.calls().openHeld(path, ExtentPageRequest.over(position, length));
     return of(context, path, reply, position, /* held= */ true);
   }
 
@@ -69,7 +69,7 @@ public final class ContentReader {
   public static ContentReader of(
       DataContext context, RemotePath path, OpenFileReply reply, long from, boolean held)
       throws SkerryException {
-    FileStatus status = StatusTranslation.status(path, reply.getAttributes());
+    FileStatus status = FileStatusMapper.status(path, reply.getAttributes());
     if (status.type() == FileType.DIRECTORY) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path.toString());
     }
@@ -84,7 +84,7 @@ public final class ContentReader {
     this.context = context;
     this.path = path;
     this.status = status;
-    this.hold = new ReadHold(context, path, status, opened, this::told);
+    this.hold = new ReadLease(context, path, status, opened, this::told);
   }
 
   public FileStatus status() {
@@ -124,8 +124,8 @@ public final class ContentReader {
     usable();
     for (ReadRange range : ranges) {
       if (range.position() > status.size() - range.target().remaining()) {
-        String why = ": the range at " + range.position() + " ends behind byte " + status.size();
-        throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + why);
+        String reason = ": the range at " + range.position() + " ends behind byte " + status.size();
+        throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + reason);
       }
     }
     try (RangeQueue queue = new RangeQueue(this, streak)) {
@@ -185,14 +185,14 @@ public final class ContentReader {
 
   /// Waits for a range. When every copy failed, asks the metadata service for fresh locations and
   /// grants of the same version until the call's deadline.
-  PlainRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
+  PlaintextRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    Pause pause = new Pause();
+    Backoff pause = new Backoff();
     RangeFetch fetch = first;
     FileRange range = first.range();
     try {
       while (true) {
-        Optional<PlainRange> plain = waited(fetch, streamClosed);
+        Optional<PlaintextRange> plain = waited(fetch, streamClosed);
         if (plain.isPresent()) {
           context.calls().requireLocks(path, status.inode());
           return plain.get();
@@ -221,31 +221,31 @@ public final class ContentReader {
   }
 
   /// @param first begins the range and is shorter
-  private PlainRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
+  private PlaintextRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
       throws SkerryException {
     byte[] bytes = new byte[range.length()];
     RangeFetch fetch = first;
     int done = 0;
     while (true) {
-      PlainRange part = await(fetch, streamClosed);
+      PlaintextRange part = await(fetch, streamClosed);
       part.copy(0, bytes, done, part.length());
       done += part.length();
       part.release(context.ranges());
       if (done == bytes.length) {
-        return PlainRange.of(bytes, 0, done);
+        return PlaintextRange.of(bytes, 0, done);
       }
       fetch = start(range.position() + done, bytes.length - done);
     }
   }
 
-  private Optional<PlainRange> waited(RangeFetch fetch, BooleanSupplier streamClosed)
+  private Optional<PlaintextRange> waited(RangeFetch fetch, BooleanSupplier streamClosed)
       throws SkerryException, InterruptedException {
     awaited.put(fetch, streamClosed);
     try {
       if (closed || streamClosed.getAsBoolean()) {
         fetch.cancel();
       }
-      Optional<PlainRange> plain = fetch.plain();
+      Optional<PlaintextRange> plain = fetch.plain();
       if (closed || streamClosed.getAsBoolean()) {
         throw closedFile();
       }
@@ -280,7 +280,7 @@ public final class ContentReader {
   private ExtentPage load(long position, int extents) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = hold.load(new WantedPage(position, extents));
+      reply = hold.load(new ExtentPageRequest(position, extents));
     } catch (SkerryException e) {
       if (hold.gone()) {
         return loadGone(position);

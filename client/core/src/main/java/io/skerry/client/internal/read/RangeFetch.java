@@ -1,26 +1,26 @@
 package io.skerry.client.internal.read;
 
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.blockcache.BlockCache;
-import io.skerry.client.internal.blockcache.BlockMemory;
+import io.skerry.client.internal.blockcache.DiskBlockCache;
+import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.crypto.ChunkCipher;
 import io.skerry.client.internal.crypto.InlineBlocks;
-import io.skerry.client.internal.crypto.PlainBlocks;
-import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.crypto.PlaintextBlocks;
+import io.skerry.client.internal.crypto.PlaintextRange;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.layout.BlockRequest;
-import io.skerry.client.internal.layout.ChunkMember;
+import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.path.RemotePath;
-import io.skerry.client.internal.storage.DoubtReport;
-import io.skerry.client.internal.storage.JointRead;
+import io.skerry.client.internal.storage.CoalescedRead;
+import io.skerry.client.internal.storage.CorruptionReport;
+import io.skerry.client.internal.storage.HedgedRead;
 import io.skerry.client.internal.storage.ReadAttempt;
-import io.skerry.client.internal.storage.ReadRace;
-import io.skerry.client.internal.storage.StorageNodes;
+import io.skerry.client.internal.storage.StorageNodeTracker;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMethods;
@@ -34,14 +34,14 @@ public final class RangeFetch {
   private static final BlockRequest NOBODY = new BlockRequest(List.of(), 0, 0, 0);
 
   private final FileRange range;
-  private final StorageNodes nodes;
+  private final StorageNodeTracker nodes;
   private final ArrayPool arrays;
   private final BlockRequest request;
 
   /// For what storage nodes send; empty if there is none, or they are not asked.
-  private final Optional<BlockCache> cache;
+  private final Optional<DiskBlockCache> cache;
 
-  private final Optional<BlockMemory> memory;
+  private final Optional<MemoryBlockCache> memory;
 
   /// From one of them.
   private final List<BlockRun> kept;
@@ -49,20 +49,20 @@ public final class RangeFetch {
   private final boolean inMemory;
 
   /// The call that brings its blocks together with those of other ranges.
-  private final Optional<JointRead> joint;
+  private final Optional<CoalescedRead> joint;
 
   private final List<String> failures = new ArrayList<>();
-  private volatile ReadRace race;
+  private volatile HedgedRead race;
   private volatile boolean cancelled;
 
   /// Where the reader wants the bytes, if he has said so.
-  private Optional<PlainRange> target = Optional.empty();
+  private Optional<PlaintextRange> target = Optional.empty();
 
   private RangeFetch(
       FileRange range,
       DataContext context,
-      Optional<BlockMemory> memory,
-      Optional<JointRead> joint) {
+      Optional<MemoryBlockCache> memory,
+      Optional<CoalescedRead> joint) {
     this.range = range;
     this.joint = joint;
     this.nodes = context.nodes();
@@ -78,12 +78,12 @@ public final class RangeFetch {
         remembered
             .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
             .orElse(List.of());
-    this.race = ReadRace.start(kept.isEmpty() && joint.isEmpty() ? request : NOBODY, nodes);
+    this.race = HedgedRead.start(kept.isEmpty() && joint.isEmpty() ? request : NOBODY, nodes);
   }
 
-  private BlockCache.Place place() {
+  private DiskBlockCache.Place place() {
     PlacedExtent run = range.run();
-    return new BlockCache.Place(
+    return new DiskBlockCache.Place(
         run.placed().chunk(), range.firstBlock(), range.blocks(), run.blockBytes());
   }
 
@@ -93,20 +93,20 @@ public final class RangeFetch {
   }
 
   /// The same for blocks that may be in memory, and are kept there.
-  static RangeFetch start(FileRange range, DataContext context, Optional<BlockMemory> memory) {
+  static RangeFetch start(FileRange range, DataContext context, Optional<MemoryBlockCache> memory) {
     return new RangeFetch(range, context, memory, Optional.empty());
   }
 
   /// One of the ranges of a call that is under way, in a client that keeps no blocks on its disk.
   /// Cancelling one of them ends the call.
-  static RangeFetch within(JointRead joint, FileRange range, DataContext context) {
+  static RangeFetch within(CoalescedRead joint, FileRange range, DataContext context) {
     return new RangeFetch(range, context, Optional.empty(), Optional.of(joint));
   }
 
   /// Spares a copy where the range is made of whole blocks. Whatever comes of it, the bytes that
   /// are there now are lost.
   void into(byte[] bytes, int offset) {
-    target = Optional.of(PlainRange.inPlace(bytes, offset, range.length()));
+    target = Optional.of(PlaintextRange.inPlace(bytes, offset, range.length()));
   }
 
   FileRange range() {
@@ -116,9 +116,9 @@ public final class RangeFetch {
   /// Waits for the plaintext, trying every member.
   ///
   /// @return empty when no member could give it: see {@link #failures}
-  public Optional<PlainRange> plain() throws UnreadableBlockException, InterruptedException {
+  public Optional<PlaintextRange> plain() throws UnreadableBlockException, InterruptedException {
     if (range.extent().isEmpty()) {
-      return Optional.of(PlainRange.zeros(range.length()));
+      return Optional.of(PlaintextRange.zeros(range.length()));
     }
     Optional<InlineBlocks> inline = range.run().placed().inline();
     if (inline.isPresent()) {
@@ -128,25 +128,25 @@ public final class RangeFetch {
       return ofJoint(joint.get());
     }
     if (!kept.isEmpty()) {
-      Optional<PlainRange> plain = open(kept);
+      Optional<PlaintextRange> plain = open(kept);
       if (plain.isPresent()) {
         return plain;
       }
       cache.ifPresent(it -> it.forget(range.run().placed().chunk()));
       askNodes();
     }
-    return range.run().placed().coded().isPresent() ? ofFragments() : ofMembers();
+    return range.run().placed().coded().isPresent() ? ofShards() : ofMembers();
   }
 
-  private Optional<PlainRange> ofJoint(JointRead call)
+  private Optional<PlaintextRange> ofJoint(CoalescedRead call)
       throws UnreadableBlockException, InterruptedException {
-    Optional<ChunkMember> sender = call.sender();
+    Optional<ChunkReplica> sender = call.sender();
     if (sender.isEmpty()) {
       failures.addAll(call.failures());
       return Optional.empty();
     }
     Optional<List<BlockRun>> frames = call.take(range);
-    Optional<PlainRange> plain =
+    Optional<PlaintextRange> plain =
         frames.isPresent() ? opened(frames.get(), sender.get()) : Optional.empty();
     if (plain.isPresent()) {
       return plain;
@@ -158,16 +158,17 @@ public final class RangeFetch {
 
   /// What was to be had otherwise is of no use.
   private void askNodes() {
-    race = ReadRace.start(request, nodes);
+    race = HedgedRead.start(request, nodes);
     if (cancelled) {
       race.cancel();
     }
   }
 
   /// Of a fragment that is slow or cannot be read the bytes are made of others.
-  private Optional<PlainRange> ofFragments() throws UnreadableBlockException, InterruptedException {
+  private Optional<PlaintextRange> ofShards()
+      throws UnreadableBlockException, InterruptedException {
     long since = System.nanoTime();
-    Optional<PlainRange> plain = opened(race.nextUnlessSlow(since));
+    Optional<PlaintextRange> plain = opened(race.nextUnlessSlow(since));
     if (plain.isPresent() || race.cancelled()) {
       return plain;
     }
@@ -180,19 +181,21 @@ public final class RangeFetch {
     return plain.isEmpty() && overtaken ? recovered() : plain;
   }
 
-  private Optional<PlainRange> recovered() throws UnreadableBlockException, InterruptedException {
-    Optional<PlainRange> plain =
-        new FragmentRecovery(range, race, nodes, failures).read(made -> open(List.of(made)));
+  private Optional<PlaintextRange> recovered()
+      throws UnreadableBlockException, InterruptedException {
+    Optional<PlaintextRange> plain =
+        new ShardReconstruction(range, race, nodes, failures).read(made -> open(List.of(made)));
     if (plain.isPresent()) {
       race.won();
     }
     return plain;
   }
 
-  private Optional<PlainRange> ofMembers() throws UnreadableBlockException, InterruptedException {
+  private Optional<PlaintextRange> ofMembers()
+      throws UnreadableBlockException, InterruptedException {
     long since = System.nanoTime();
     for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
-      Optional<PlainRange> plain = opened(ended);
+      Optional<PlaintextRange> plain = opened(ended);
       if (plain.isPresent()) {
         return plain;
       }
@@ -201,14 +204,15 @@ public final class RangeFetch {
   }
 
   /// What a member has sent, if it is what was sealed.
-  private Optional<PlainRange> opened(Optional<ReadAttempt> ended) throws UnreadableBlockException {
+  private Optional<PlaintextRange> opened(Optional<ReadAttempt> ended)
+      throws UnreadableBlockException {
     if (ended.isPresent()) {
       ReadAttempt attempt = ended.get();
       Optional<List<BlockRun>> frames = attempt.frames();
       if (frames.isEmpty()) {
         failures.add(attempt.failure());
       } else {
-        Optional<PlainRange> opened = opened(frames.get(), attempt.member());
+        Optional<PlaintextRange> opened = opened(frames.get(), attempt.member());
         if (opened.isPresent()) {
           race.wonBy(attempt);
           return opened;
@@ -218,13 +222,13 @@ public final class RangeFetch {
     return Optional.empty();
   }
 
-  private Optional<PlainRange> opened(List<BlockRun> frames, ChunkMember sender)
+  private Optional<PlaintextRange> opened(List<BlockRun> frames, ChunkReplica sender)
       throws UnreadableBlockException {
-    Optional<PlainRange> opened = open(frames);
+    Optional<PlaintextRange> opened = open(frames);
     if (opened.isEmpty()) {
       failures.add(sender.name() + ": sent blocks that are damaged");
       nodes.failed(sender);
-      DoubtReport.send(sender, nodes);
+      CorruptionReport.send(sender, nodes);
     } else if (cache.isEmpty()) {
       frames.forEach(BulkMethods::release);
     }
@@ -232,7 +236,7 @@ public final class RangeFetch {
   }
 
   /// Opens what came with the answer of the metadata service.
-  private Optional<PlainRange> open(InlineBlocks inline) throws UnreadableBlockException {
+  private Optional<PlaintextRange> open(InlineBlocks inline) throws UnreadableBlockException {
     PlacedExtent run = range.run();
     ChunkCipher cipher = run.key().cipher(run.placed().chunk());
     int first = range.firstBlock();
@@ -241,37 +245,38 @@ public final class RangeFetch {
     if (plain.isEmpty()) {
       failures.add("the metadata service sent blocks that are damaged");
     }
-    return plain.map(bytes -> PlainRange.of(bytes, range.skip(), range.length()));
+    return plain.map(bytes -> PlaintextRange.of(bytes, range.skip(), range.length()));
   }
 
   /// Checks and decrypts all blocks; empty when a single one is not right.
-  private Optional<PlainRange> open(List<BlockRun> frames) throws UnreadableBlockException {
+  private Optional<PlaintextRange> open(List<BlockRun> frames) throws UnreadableBlockException {
     PlacedExtent run = range.run();
     ChunkCipher cipher = run.key().cipher(run.placed().chunk());
     boolean whole = range.skip() == 0 && range.length() == plainBytes(run);
-    PlainRange plain =
+    PlaintextRange plain =
         target
             .filter(room -> whole)
             .orElseGet(
-                () -> PlainRange.of(arrays.take(plainBytes(run)), range.skip(), range.length()));
-    PlainBlocks blocks = plain.blocks(cipher);
+                () ->
+                    PlaintextRange.of(arrays.take(plainBytes(run)), range.skip(), range.length()));
+    PlaintextBlocks blocks = plain.blocks(cipher);
     int expected = range.firstBlock();
     int end = expected + range.blocks();
     int shift = expected - request.firstBlock();
-    List<ByteBuffer> sealed = new ArrayList<>(range.blocks());
+    List<ByteBuffer> encrypted = new ArrayList<>(range.blocks());
     for (BlockRun frame : frames) {
       if (frame.firstBlock() + shift != expected || frame.blocks() > end - expected) {
         return Optional.empty();
       }
       int from = frame.offset();
       for (int i = 0; i < frame.blocks(); i++) {
-        int bytes = SealedLayout.plainBytes(run.chunkLength(), run.blockBytes(), expected);
-        int size = frame.measured() ? frame.length(i) : bytes + SealedLayout.TAG_BYTES;
-        if (!SealedLayout.possible(size, bytes) || size > frame.offset() + frame.length() - from) {
+        int bytes = BlockLayout.plainBytes(run.chunkLength(), run.blockBytes(), expected);
+        int size = frame.measured() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
+        if (!BlockLayout.possible(size, bytes) || size > frame.offset() + frame.length() - from) {
           return Optional.empty();
         }
         ByteBuffer block = ByteBuffer.wrap(frame.bytes(), from, size);
-        sealed.add(block.duplicate());
+        encrypted.add(block.duplicate());
         if (!blocks.add(expected, block, bytes)) {
           return Optional.empty();
         }
@@ -284,10 +289,10 @@ public final class RangeFetch {
     }
     boolean fetched = !frames.equals(kept);
     if (fetched) {
-      cache.ifPresent(it -> it.keep(place(), sealed));
+      cache.ifPresent(it -> it.keep(place(), encrypted));
     }
     if (fetched || !inMemory) {
-      memory.ifPresent(it -> it.keep(range, sealed));
+      memory.ifPresent(it -> it.keep(range, encrypted));
     }
     return Optional.of(plain);
   }
@@ -317,6 +322,6 @@ public final class RangeFetch {
   public void cancel() {
     cancelled = true;
     race.cancel();
-    joint.ifPresent(JointRead::cancel);
+    joint.ifPresent(CoalescedRead::cancel);
   }
 }

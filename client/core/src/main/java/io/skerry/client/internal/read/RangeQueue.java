@@ -1,8 +1,8 @@
 package io.skerry.client.internal.read;
 
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.blockcache.BlockMemory;
-import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.blockcache.MemoryBlockCache;
+import io.skerry.client.internal.crypto.PlaintextRange;
 import io.skerry.client.internal.layout.FileRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -13,12 +13,12 @@ import java.util.Optional;
 /// parallelism allows, and they are opened in order. For one thread.
 final class RangeQueue implements AutoCloseable {
   private final ContentReader reader;
-  private final ReadStreak streak;
+  private final SequentialReadDetector streak;
   private final Deque<Wanted> underWay = new ArrayDeque<>();
 
   private record Wanted(RangeFetch fetch, ByteBuffer target) {}
 
-  RangeQueue(ContentReader reader, ReadStreak streak) {
+  RangeQueue(ContentReader reader, SequentialReadDetector streak) {
     this.reader = reader;
     this.streak = streak;
   }
@@ -27,7 +27,7 @@ final class RangeQueue implements AutoCloseable {
   ///
   /// @param target on the heap; its position stays
   void add(long position, ByteBuffer target) throws SkerryException {
-    Optional<BlockMemory> memory =
+    Optional<MemoryBlockCache> memory =
         reader.context().memory().filter(any -> streak.scattered(position, target.remaining()));
     int planned = 0;
     while (planned < target.remaining()) {
@@ -52,7 +52,7 @@ final class RangeQueue implements AutoCloseable {
     Wanted first = underWay.remove();
     ByteBuffer target = first.target();
     first.fetch().into(target.array(), target.arrayOffset());
-    PlainRange plain = reader.await(first.fetch(), () -> false);
+    PlaintextRange plain = reader.await(first.fetch(), () -> false);
     plain.copy(0, target.array(), target.arrayOffset(), plain.length());
     plain.release(reader.context().ranges());
   }

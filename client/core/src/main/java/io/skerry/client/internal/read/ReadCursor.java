@@ -3,9 +3,9 @@ package io.skerry.client.internal.read;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.buffer.MemoryBudget;
 import io.skerry.client.internal.content.DataContext;
-import io.skerry.client.internal.crypto.PlainRange;
+import io.skerry.client.internal.crypto.PlaintextRange;
 import io.skerry.client.internal.layout.FileRange;
-import io.skerry.client.internal.storage.JointRead;
+import io.skerry.client.internal.storage.CoalescedRead;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.Cleaner;
@@ -31,7 +31,7 @@ public final class ReadCursor extends InputStream {
   private static final int READ_OVER_BYTES = 256 << 10;
 
   /// Of one call of a fast stream.
-  private static final int JOINT_RANGES_MAX = 4;
+  private static final int MAX_JOINT_RANGES = 4;
 
   /// So many times as far a fast stream fetches ahead while memory is plenty: disks, line and
   /// cipher then have a call each to work on (ADR 0120).
@@ -52,9 +52,9 @@ public final class ReadCursor extends InputStream {
   /// Taken beside the ranges: the one that is being opened is there twice, sealed and open.
   private final AtomicLong opening = new AtomicLong();
 
-  private final ReadPace pace = new ReadPace(System::nanoTime);
+  private final ReadRateTracker pace = new ReadRateTracker(System::nanoTime);
   private final byte[] one = new byte[1];
-  private Optional<PlainRange> current = Optional.empty();
+  private Optional<PlaintextRange> current = Optional.empty();
   private int inCurrent;
   private long planned;
   private int depth = 2;
@@ -93,7 +93,7 @@ public final class ReadCursor extends InputStream {
     if (current.isEmpty() && !advance(bytes, offset, length)) {
       return -1;
     }
-    PlainRange plain = current.orElseThrow();
+    PlaintextRange plain = current.orElseThrow();
     int count = Math.min(length, plain.length() - inCurrent);
     plain.copy(inCurrent, bytes, offset, count);
     inCurrent += count;
@@ -136,11 +136,11 @@ public final class ReadCursor extends InputStream {
     }
     inCurrent = 0;
     pace.took(next.fetch().range().length());
-    depth = Math.min(depthMax(), depth + 1);
+    depth = Math.min(maxDepth(), depth + 1);
     return true;
   }
 
-  private int depthMax() {
+  private int maxDepth() {
     DataContext context = reader.context();
     boolean far = pace.fast() && context.budget().plentyAhead();
     return context.parallelism() * (far ? FAR_FACTOR : 1);
@@ -187,15 +187,15 @@ public final class ReadCursor extends InputStream {
     if (context.kept().isPresent()) {
       return false; // any of them may be on this machine's disk
     }
-    int most = Math.min(JOINT_RANGES_MAX, context.parallelism());
+    int most = Math.min(MAX_JOINT_RANGES, context.parallelism());
     List<FileRange> ranges = reader.plan(planned, size - planned).withFollowing(most, size);
     long reserved = ranges.stream().mapToLong(it -> MemoryBudget.rounded(it.length())).sum();
-    long more = Math.max(0, FileRange.BYTES_MAX - opening.get());
+    long more = Math.max(0, FileRange.MAX_BYTES - opening.get());
     if (ranges.size() == 1 || !context.budget().tryTakeFurther(reserved + more)) {
       return false;
     }
     opening.addAndGet(more);
-    JointRead joint = begun(() -> new JointRead(ranges, context.nodes()), reserved);
+    CoalescedRead joint = begun(() -> new CoalescedRead(ranges, context.nodes()), reserved);
     for (FileRange range : ranges) {
       add(RangeFetch.within(joint, range, context), MemoryBudget.rounded(range.length()));
     }

@@ -8,7 +8,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.LockSpec;
 import io.skerry.client.ReadRange;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.lock.OpenLocks;
+import io.skerry.client.internal.lock.HandleLocks;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
@@ -18,11 +18,11 @@ import java.util.Optional;
 /// The caller's handle to a [ContentReader]: validates arguments and owns the advisory locks.
 public final class ReaderHandle implements FileReader {
   private final ContentReader content;
-  private final OpenLocks locks;
+  private final HandleLocks locks;
 
   public ReaderHandle(ContentReader content, FileLocks locks) {
     this.content = content;
-    this.locks = new OpenLocks(locks, this::byNumber, () -> {});
+    this.locks = new HandleLocks(locks, this::byNumber, () -> {});
   }
 
   @Override

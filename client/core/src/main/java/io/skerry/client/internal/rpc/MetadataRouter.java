@@ -6,10 +6,10 @@ import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.config.LeaderHints;
-import io.skerry.client.internal.rpc.Verdict.Next;
-import io.skerry.client.internal.time.Pause;
+import io.skerry.client.internal.rpc.RetryDecision.Next;
+import io.skerry.client.internal.time.Backoff;
 import io.skerry.client.internal.transport.CertificateRenewal;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
@@ -39,8 +39,8 @@ public final class MetadataRouter {
   private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
   private static final String MAJORITY = "is a majority of them running?";
 
-  private final Channels channels;
-  private final ToldServers servers;
+  private final ChannelPool channels;
+  private final ServerDiscovery servers;
   private final StandbyConnections standby;
   private final LeaderHints hints;
   private final Duration callTimeout;
@@ -52,14 +52,14 @@ public final class MetadataRouter {
 
   /// @param renewal of the certificate, if that is ever replaced
   public MetadataRouter(
-      Channels channels,
+      ChannelPool channels,
       List<String> servers,
       LeaderHints hints,
       Duration callTimeout,
       Optional<CertificateRenewal> renewal) {
     this.renewal = renewal;
     this.channels = channels;
-    this.servers = new ToldServers(servers, hints);
+    this.servers = new ServerDiscovery(servers, hints);
     this.standby = new StandbyConnections(channels, this.servers);
     this.hints = hints;
     this.callTimeout = callTimeout;
@@ -71,7 +71,7 @@ public final class MetadataRouter {
 
   /// A deadline for one call of the user.
   public Deadline deadline() {
-    return CallClock.deadline(callTimeout, System::nanoTime);
+    return CallDeadline.deadline(callTimeout, System::nanoTime);
   }
 
   /// Takes a lock that another call holds while it asks the servers for what both need.
@@ -100,14 +100,14 @@ public final class MetadataRouter {
   }
 
   public <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {
-    Search search = new Search(candidates(call.scope()));
-    Pause pause = new Pause();
+    LeaderSearch search = new LeaderSearch(candidates(call.scope()));
+    Backoff pause = new Backoff();
     boolean mayHaveRun = false;
     int refusals = 0;
     int redirects = 0;
     while (true) {
       String server = search.next();
-      Verdict verdict;
+      RetryDecision verdict;
       boolean unexamined;
       long begun = System.nanoTime();
       try {
@@ -115,9 +115,9 @@ public final class MetadataRouter {
         answered(call.scope(), server);
         return reply;
       } catch (StatusRuntimeException e) {
-        verdict = Verdict.of(e);
-        unexamined = Verdict.unexamined(e);
-        search.noticed(server, Verdict.reason(e));
+        verdict = RetryDecision.of(e);
+        unexamined = RetryDecision.unexamined(e);
+        search.noticed(server, RetryDecision.reason(e));
       }
       mayHaveRun |= verdict.mayHaveRun();
       if (verdict.code() == ErrorCode.UNAUTHENTICATED && refusals++ == 0 && renewed(call)) {
@@ -161,7 +161,7 @@ public final class MetadataRouter {
   /// @param unexamined whether it is of a change whose earlier attempts the server has not looked
   ///   for
   private static CallFailedException refusal(
-      Verdict verdict, boolean mayHaveRun, boolean unexamined) {
+      RetryDecision verdict, boolean mayHaveRun, boolean unexamined) {
     return mayHaveRun && unexamined
         ? new CallFailedException(
             ErrorCode.OUTCOME_UNKNOWN,
@@ -219,14 +219,14 @@ public final class MetadataRouter {
   /// Asks one server, once.
   ///
   /// @throws StatusRuntimeException if it does not answer so soon, or refuses
-  public <Q, R> R attempt(String server, RoutedCall<Q, R> call, long millisMax) {
+  public <Q, R> R attempt(String server, RoutedCall<Q, R> call, long maxMillis) {
     long remaining = Math.max(1, call.deadline().timeRemaining(TimeUnit.MILLISECONDS));
     return channels
         .metadata(server)
-        .call(call.method(), call.request(), call.behalf(), Math.min(remaining, millisMax));
+        .call(call.method(), call.request(), call.impersonation(), Math.min(remaining, maxMillis));
   }
 
-  private CallFailedException over(RoutedCall<?, ?> call, Search search, boolean mayHaveRun) {
+  private CallFailedException over(RoutedCall<?, ?> call, LeaderSearch search, boolean mayHaveRun) {
     boolean interrupted = Thread.currentThread().isInterrupted();
     String words =
         interrupted
@@ -237,7 +237,7 @@ public final class MetadataRouter {
                     .map(leader -> leader + " is said to lead; can it be reached from here?")
                     .orElse(MAJORITY)
                 + search.reasons()
-                + search.postponed().map(why -> " One had said: " + why + '.').orElse("");
+                + search.postponed().map(reason -> " One had said: " + reason + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;
     return open
         ? new CallFailedException(

@@ -1,6 +1,6 @@
 package io.skerry.client.internal.rpc;
 
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,12 +13,12 @@ final class StandbyConnections {
   /// A server that is down is tried no more often.
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Channels channels;
-  private final ToldServers servers;
+  private final ChannelPool channels;
+  private final ServerDiscovery servers;
   private final AtomicLong calls = new AtomicLong();
   private volatile long restedAtNanos = System.nanoTime();
 
-  StandbyConnections(Channels channels, ToldServers servers) {
+  StandbyConnections(ChannelPool channels, ServerDiscovery servers) {
     this.channels = channels;
     this.servers = servers;
   }

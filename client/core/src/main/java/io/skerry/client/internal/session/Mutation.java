@@ -2,16 +2,16 @@ package io.skerry.client.internal.session;
 
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 import java.util.function.Function;
 
 /// A change that is to be made exactly once.
 ///
 /// @param request makes the message for a request number
-/// @param behalf whom it is made for; empty: the client itself
+/// @param impersonation whom it is made for; empty: the client itself
 public record Mutation<Q, R>(
     String scope,
     MethodDescriptor<Q, R> method,
     Function<RequestId, Q> request,
-    Optional<Behalf> behalf) {}
+    Optional<Impersonation> impersonation) {}

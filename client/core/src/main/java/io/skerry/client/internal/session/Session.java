@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /// A lease with one metadata group and its request numbers. The server keeps the outcome of a
 /// number until it learns, from `answeredBelow` of a later request, that the caller has it.
 public final class Session {
-  private static final int OUTSTANDING_MAX = 512;
+  private static final int MAX_OUTSTANDING = 512;
 
   /// The server refuses a number that is so far ahead of the oldest one without an answer.
   private static final int WINDOW = 1_024;
@@ -18,7 +18,7 @@ public final class Session {
   private final long id;
   private final int group;
   private final int leaseMillis;
-  private final Semaphore places = new Semaphore(OUTSTANDING_MAX);
+  private final Semaphore places = new Semaphore(MAX_OUTSTANDING);
 
   /// Which numbers of the window have no answer, each at its remainder.
   private final boolean[] outstanding = new boolean[WINDOW];

@@ -7,7 +7,7 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
-import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.EndSessionRequest;
 import io.skerry.proto.rpc.OpenSessionReply;
@@ -17,7 +17,7 @@ import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ public final class Sessions implements AutoCloseable {
   private final MetadataRouter router;
   private final boolean delegations;
   private final HeldLocks held = new HeldLocks();
-  private final Writers writers = new Writers();
+  private final ActiveWriters writers = new ActiveWriters();
   private final Map<String, Session> live = new ConcurrentHashMap<>();
   private final Map<String, Lock> openings = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
@@ -76,13 +76,13 @@ public final class Sessions implements AutoCloseable {
     OpenSessionRequest.Builder request =
         OpenSessionRequest.newBuilder()
             .setDelegations(delegations)
-            .setPatienceMillis(patienceMillis());
+            .setPatienceMillis(timeoutMillis());
     return scope.startsWith(GROUP)
         ? request.setGroup(Integer.parseInt(scope.substring(GROUP.length()))).build()
         : request.setNamespace(scope).build();
   }
 
-  private int patienceMillis() {
+  private int timeoutMillis() {
     return (int) Math.min(Integer.MAX_VALUE, callTimeout().toMillis());
   }
 
@@ -94,14 +94,15 @@ public final class Sessions implements AutoCloseable {
   }
 
   /// @param request makes the message for a request number
-  /// @param behalf whom it is made for; empty: the client itself
+  /// @param impersonation whom it is made for; empty: the client itself
   <Q, R> R mutate(
       String scope,
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request,
-      Optional<Behalf> behalf)
+      Optional<Impersonation> impersonation)
       throws CallFailedException {
-    return mutate(new Mutation<>(scope, method, request, behalf), Optional.empty(), session -> {});
+    return mutate(
+        new Mutation<>(scope, method, request, impersonation), Optional.empty(), session -> {});
   }
 
   /// @param locks that it relies on: it is refused with LOCK_LOST if they are gone
@@ -133,7 +134,7 @@ public final class Sessions implements AutoCloseable {
                 wanted.request().apply(id),
                 /* mutation= */ true,
                 deadline,
-                wanted.behalf()));
+                wanted.impersonation()));
       } catch (CallFailedException e) {
         if (e.code() == ErrorCode.LOCK_LOST) {
           locks.ifPresent(HeldLocks.Use::lost);
@@ -169,7 +170,7 @@ public final class Sessions implements AutoCloseable {
     return held;
   }
 
-  public Writers writers() {
+  public ActiveWriters writers() {
     return writers;
   }
 
@@ -220,7 +221,10 @@ public final class Sessions implements AutoCloseable {
 
   /// States something about the session, which changes nothing that is written.
   public <Q, R> R state(
-      String scope, MethodDescriptor<Q, R> method, LongFunction<Q> request, Optional<Behalf> behalf)
+      String scope,
+      MethodDescriptor<Q, R> method,
+      LongFunction<Q> request,
+      Optional<Impersonation> impersonation)
       throws CallFailedException {
     Deadline deadline = router.deadline();
     while (true) {
@@ -228,7 +232,8 @@ public final class Sessions implements AutoCloseable {
       try {
         Q message = request.apply(session.id());
         return router.call(
-            new RoutedCall<>(scope, method, message, /* mutation= */ false, deadline, behalf));
+            new RoutedCall<>(
+                scope, method, message, /* mutation= */ false, deadline, impersonation));
       } catch (CallFailedException e) {
         if (e.code() != ErrorCode.SESSION_LOST || deadline.isExpired()) {
           throw e;
@@ -268,7 +273,7 @@ public final class Sessions implements AutoCloseable {
       if (other != null) {
         return other;
       }
-      long asked = ElapsedTime.nanos();
+      long asked = SuspendAwareClock.nanos();
       // A repeated call may open a second session; it holds nothing and ends by itself.
       OpenSessionReply reply =
           router.call(
@@ -279,7 +284,7 @@ public final class Sessions implements AutoCloseable {
                   /* mutation= */ false,
                   deadline));
       router.learn(reply.getServers());
-      Session opened = new Session(scope, reply, asked, ElapsedTime::nanos);
+      Session opened = new Session(scope, reply, asked, SuspendAwareClock::nanos);
       live.put(scope, opened);
       keepAlive(opened, asked);
       return opened;
@@ -296,7 +301,7 @@ public final class Sessions implements AutoCloseable {
     if (renewer.isEmpty()) {
       renewer = Optional.of(Timers.daemon("skerry-sessions"));
     }
-    long taken = TimeUnit.NANOSECONDS.toMillis(ElapsedTime.nanos() - sinceNanos);
+    long taken = TimeUnit.NANOSECONDS.toMillis(SuspendAwareClock.nanos() - sinceNanos);
     long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE - taken);
     Runnable due = () -> Timers.runSomehow(renewals, () -> renew(session));
     var unused = renewer.get().schedule(due, pause, TimeUnit.MILLISECONDS);
@@ -306,7 +311,7 @@ public final class Sessions implements AutoCloseable {
     if (live.get(session.scope()) != session) {
       return;
     }
-    long begun = ElapsedTime.nanos();
+    long begun = SuspendAwareClock.nanos();
     try {
       if (!session.rests() || !writers.uncommitted(session.scope()).isEmpty()) {
         callRenew(session, Deadline.after(session.leaseMillis(), TimeUnit.MILLISECONDS));
@@ -324,7 +329,7 @@ public final class Sessions implements AutoCloseable {
   }
 
   private void callRenew(Session session, Deadline deadline) throws CallFailedException {
-    long sent = ElapsedTime.nanos();
+    long sent = SuspendAwareClock.nanos();
     RenewSessionReply reply =
         router.call(
             new RoutedCall<>(
@@ -332,7 +337,7 @@ public final class Sessions implements AutoCloseable {
                 SessionServiceGrpc.getRenewSessionMethod(),
                 RenewSessionRequest.newBuilder()
                     .setIdle(session.idle(sent))
-                    .setPatienceMillis(patienceMillis())
+                    .setPatienceMillis(timeoutMillis())
                     .addAllUncommitted(writers.uncommitted(session.scope()))
                     .setGroup(session.group())
                     .setSession(session.id())

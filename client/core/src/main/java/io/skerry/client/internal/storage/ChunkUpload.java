@@ -3,8 +3,8 @@ package io.skerry.client.internal.storage;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
-import io.skerry.client.internal.layout.ChunkMember;
-import io.skerry.client.internal.layout.PlacedChunk;
+import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.UncommittedCopies;
@@ -26,49 +26,53 @@ import java.util.concurrent.TimeUnit;
 /// One attempt to store one sealed chunk, sent to all members at the same time. A member that fails
 /// or stalls is left behind as long as enough others go on.
 public final class ChunkUpload {
-  static final long QUEUE_BYTES_MAX = 2L << 20;
+  static final long MAX_QUEUE_BYTES = 2L << 20;
 
   private static final int ON_READY_BYTES = 512 * 1024;
 
   private final Object monitor = new Object();
-  private final PlacedChunk placed;
-  private final StorageNodes nodes;
-  private final UploadTerms terms;
-  private final List<MemberStream<? extends MessageLite>> members = new ArrayList<>();
-  private final List<MemberStream<WriteFrame>> streams = new ArrayList<>();
-  private final Patience patience;
+  private final LocatedChunk placed;
+  private final StorageNodeTracker nodes;
+  private final UploadRequirements terms;
+  private final List<ReplicaStream<? extends MessageLite>> members = new ArrayList<>();
+  private final List<ReplicaStream<WriteFrame>> streams = new ArrayList<>();
+  private final SlowReplicaPolicy timeout;
   private int length;
   private int checksum;
   private boolean ended;
-  private long sealedBytes;
+  private long encryptedBytes;
   private long enoughAt;
 
   /// What a whole chunk is.
   ///
   /// @param length bytes of plaintext
   /// @param checksum CRC-32C of all sealed blocks in order
-  public record Sum(int length, int checksum, long sealedBytes) {}
+  public record Sum(int length, int checksum, long encryptedBytes) {}
 
-  private ChunkUpload(PlacedChunk placed, StorageNodes nodes, UploadTerms terms) {
+  private ChunkUpload(LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
     this.placed = placed;
     this.nodes = nodes;
     this.terms = terms;
-    this.patience = new Patience(placed.members(), terms, nodes.suspects(), nodes.site());
+    this.timeout = new SlowReplicaPolicy(placed.members(), terms, nodes.suspects(), nodes.site());
   }
 
   /// Opens a stream to every member. Nothing waits here; a member that cannot be reached fails by
   /// itself.
-  public static ChunkUpload start(PlacedChunk placed, StorageNodes nodes, UploadTerms terms) {
-    return start(placed, nodes, terms, placed.members().stream().map(Route::to).toList());
+  public static ChunkUpload start(
+      LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
+    return start(placed, nodes, terms, placed.members().stream().map(UploadRoute::to).toList());
   }
 
   /// The same over these routes, which lead to every member.
   public static ChunkUpload start(
-      PlacedChunk placed, StorageNodes nodes, UploadTerms terms, List<Route> routes) {
+      LocatedChunk placed,
+      StorageNodeTracker nodes,
+      UploadRequirements terms,
+      List<UploadRoute> routes) {
     ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
-    List<List<MemberStream<WriteFrame>>> onward = new ArrayList<>();
-    for (Route route : routes) {
-      MemberStream<WriteFrame> first = new MemberStream<>(route.first(), upload);
+    List<List<ReplicaStream<WriteFrame>>> onward = new ArrayList<>();
+    for (UploadRoute route : routes) {
+      ReplicaStream<WriteFrame> first = new ReplicaStream<>(route.first(), upload);
       upload.streams.add(first);
       onward.add(route.onward().stream().map(first::onward).toList());
     }
@@ -80,7 +84,7 @@ public final class ChunkUpload {
     return upload;
   }
 
-  private void open(MemberStream<WriteFrame> first, List<MemberStream<WriteFrame>> onward) {
+  private void open(ReplicaStream<WriteFrame> first, List<ReplicaStream<WriteFrame>> onward) {
     CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(ON_READY_BYTES);
     WriteHeader.Builder header = header(first.member()).toBuilder();
     if (onward.isEmpty()) {
@@ -90,22 +94,25 @@ public final class ChunkUpload {
       onward.forEach(stream -> header.addOnward(stream.member().asTarget()));
       ClientCalls.asyncBidiStreamingCall(
           nodes.call(first.member(), BulkMethods.relay(), options),
-          new RelayedAnswers(first, onward));
+          new RelayResponses(first, onward));
     }
     first.offer(BulkMessage.of(WriteFrame.newBuilder().setHeader(header).build()));
   }
 
   /// Sends a chunk that fits into one message.
   public static ChunkUpload put(
-      PlacedChunk placed, StorageNodes nodes, UploadTerms terms, SealedChunk chunk) {
+      LocatedChunk placed,
+      StorageNodeTracker nodes,
+      UploadRequirements terms,
+      EncryptedChunk chunk) {
     ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
     upload.complete(chunk.sum());
-    List<MemberStream<PutRequest>> calls = new ArrayList<>();
-    for (ChunkMember member : placed.members()) {
-      calls.add(new MemberStream<>(member, upload));
+    List<ReplicaStream<PutRequest>> calls = new ArrayList<>();
+    for (ChunkReplica member : placed.members()) {
+      calls.add(new ReplicaStream<>(member, upload));
     }
     upload.members.addAll(calls);
-    for (MemberStream<PutRequest> call : calls) {
+    for (ReplicaStream<PutRequest> call : calls) {
       PutRequest request =
           PutRequest.newBuilder()
               .setHeader(upload.header(call.member()))
@@ -118,7 +125,7 @@ public final class ChunkUpload {
     return upload;
   }
 
-  private WriteHeader header(ChunkMember member) {
+  private WriteHeader header(ChunkReplica member) {
     return WriteHeader.newBuilder()
         .setCapability(member.proof())
         .setBlockBytes(terms.blockBytes())
@@ -133,7 +140,7 @@ public final class ChunkUpload {
     synchronized (monitor) {
       length = sum.length();
       checksum = sum.checksum();
-      sealedBytes = sum.sealedBytes();
+      encryptedBytes = sum.encryptedBytes();
       ended = true;
     }
   }
@@ -142,11 +149,11 @@ public final class ChunkUpload {
     return monitor;
   }
 
-  Congestion congestion(ChunkMember member) {
+  Congestion congestion(ChunkReplica member) {
     return nodes.congestion(member);
   }
 
-  public PlacedChunk placed() {
+  public LocatedChunk placed() {
     return placed;
   }
 
@@ -158,7 +165,7 @@ public final class ChunkUpload {
       return false;
     }
     BulkMessage<WriteFrame> frame = BulkMessage.of(WriteFrame.getDefaultInstance(), run);
-    for (MemberStream<WriteFrame> stream : streams) {
+    for (ReplicaStream<WriteFrame> stream : streams) {
       stream.offer(frame);
     }
     return viable();
@@ -168,19 +175,19 @@ public final class ChunkUpload {
     synchronized (monitor) {
       boolean waiting = false;
       while (viable()) {
-        List<MemberStream<? extends MessageLite>> crowded =
+        List<ReplicaStream<? extends MessageLite>> crowded =
             members.stream().filter(m -> m.live() && m.crowded()).toList();
         if (crowded.isEmpty()) {
           return true;
         }
         if (!waiting) {
-          crowded.forEach(MemberStream::expectProgress);
-          patience.beginWait();
+          crowded.forEach(ReplicaStream::expectProgress);
+          timeout.beginWait();
           waiting = true;
         }
-        List<MemberStream<? extends MessageLite>> lagging = lagging(crowded);
+        List<ReplicaStream<? extends MessageLite>> lagging = lagging(crowded);
         if (lagging.isEmpty()) {
-          pause(Math.min(dropStalled(crowded), Patience.LOOK_NANOS));
+          pause(Math.min(dropStalled(crowded), SlowReplicaPolicy.LOOK_NANOS));
         } else {
           awaitLagging(lagging);
         }
@@ -190,36 +197,36 @@ public final class ChunkUpload {
   }
 
   /// Those that the chunk could do without, if enough others have taken all there is.
-  private List<MemberStream<? extends MessageLite>> lagging(
-      List<MemberStream<? extends MessageLite>> crowded) {
-    if (members.stream().filter(MemberStream::drained).count() < terms.minCopies()) {
+  private List<ReplicaStream<? extends MessageLite>> lagging(
+      List<ReplicaStream<? extends MessageLite>> crowded) {
+    if (members.stream().filter(ReplicaStream::drained).count() < terms.minReplicas()) {
       return List.of();
     }
-    return crowded.stream().filter(stream -> patience.dispensable(stream.member())).toList();
+    return crowded.stream().filter(stream -> timeout.dispensable(stream.member())).toList();
   }
 
-  private void awaitLagging(List<MemberStream<? extends MessageLite>> lagging)
+  private void awaitLagging(List<ReplicaStream<? extends MessageLite>> lagging)
       throws InterruptedException {
-    for (MemberStream<? extends MessageLite> stream : lagging) {
-      if (patience.spent(stream.member())) {
+    for (ReplicaStream<? extends MessageLite> stream : lagging) {
+      if (timeout.spent(stream.member())) {
         stream.leaveBehind("kept the others waiting");
         return;
       }
     }
     long begin = System.nanoTime();
-    pause(Patience.LOOK_NANOS);
+    pause(SlowReplicaPolicy.LOOK_NANOS);
     long waited = System.nanoTime() - begin;
-    lagging.forEach(stream -> patience.lagged(stream.member(), waited));
+    lagging.forEach(stream -> timeout.lagged(stream.member(), waited));
   }
 
   /// Gives up members that did not move for too long; tells how long the others still have, 0 if
   /// none is left.
-  private long dropStalled(List<MemberStream<? extends MessageLite>> waitedFor) {
+  private long dropStalled(List<ReplicaStream<? extends MessageLite>> waitedFor) {
     // A thin line is waited for unless enough others, on better ones, are ahead.
     long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.unhindered()).count();
-    boolean needed = terms.allReceipts() || ahead < terms.minCopies();
+    boolean needed = terms.allReceipts() || ahead < terms.minReplicas();
     long soonest = Long.MAX_VALUE;
-    for (MemberStream<? extends MessageLite> member : waitedFor) {
+    for (ReplicaStream<? extends MessageLite> member : waitedFor) {
       long left =
           allowedNanos(member) - member.idleNanos() + (needed ? member.congestedNanos() : 0);
       if (left <= 0) {
@@ -231,8 +238,10 @@ public final class ChunkUpload {
     return soonest == Long.MAX_VALUE ? 0 : soonest;
   }
 
-  private long allowedNanos(MemberStream<? extends MessageLite> stream) {
-    return stream.awaitsReceipt() ? Patience.RECEIPT_NANOS : patience.stallNanos(stream.member());
+  private long allowedNanos(ReplicaStream<? extends MessageLite> stream) {
+    return stream.awaitsReceipt()
+        ? SlowReplicaPolicy.RECEIPT_NANOS
+        : timeout.stallNanos(stream.member());
   }
 
   private void pause(long nanos) throws InterruptedException {
@@ -243,7 +252,7 @@ public final class ChunkUpload {
   public void end(Sum sum) {
     complete(sum);
     WriteFrame frame = WriteFrame.newBuilder().setEnd(writeEnd()).build();
-    for (MemberStream<WriteFrame> stream : streams) {
+    for (ReplicaStream<WriteFrame> stream : streams) {
       stream.offerLast(BulkMessage.of(frame));
     }
   }
@@ -254,12 +263,12 @@ public final class ChunkUpload {
   public Optional<List<Receipt>> receipts() throws InterruptedException {
     synchronized (monitor) {
       while (viable()) {
-        List<MemberStream<? extends MessageLite>> missing =
-            members.stream().filter(MemberStream::live).toList();
+        List<ReplicaStream<? extends MessageLite>> missing =
+            members.stream().filter(ReplicaStream::live).toList();
         if (missing.isEmpty()) {
           break;
         }
-        if (received() >= terms.minCopies() && !terms.allReceipts()) {
+        if (received() >= terms.minReplicas() && !terms.allReceipts()) {
           long left = stragglerNanos(missing) - (System.nanoTime() - enoughAt);
           if (left <= 0) {
             missing.forEach(member -> member.leaveBehind("sent no receipt in time"));
@@ -281,10 +290,10 @@ public final class ChunkUpload {
     }
   }
 
-  private long stragglerNanos(List<MemberStream<? extends MessageLite>> missing) {
+  private long stragglerNanos(List<ReplicaStream<? extends MessageLite>> missing) {
     return missing.stream()
-        .map(MemberStream::member)
-        .mapToLong(patience::stragglerNanos)
+        .map(ReplicaStream::member)
+        .mapToLong(timeout::stragglerNanos)
         .max()
         .orElseThrow();
   }
@@ -297,7 +306,7 @@ public final class ChunkUpload {
   public boolean viable() {
     synchronized (monitor) {
       return members.stream().filter(member -> member.failure().isEmpty()).count()
-          >= terms.minCopies();
+          >= terms.minReplicas();
     }
   }
 
@@ -311,48 +320,48 @@ public final class ChunkUpload {
   /// Whether every member has confirmed or failed.
   public boolean over() {
     synchronized (monitor) {
-      return members.stream().noneMatch(MemberStream::live);
+      return members.stream().noneMatch(ReplicaStream::live);
     }
   }
 
   /// The members that have confirmed or may still do so, if they are enough.
-  public Optional<UncommittedCopies> copies() {
-    UncommittedCopies.Builder copies =
-        UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minCopies());
+  public Optional<UncommittedCopies> replicas() {
+    UncommittedCopies.Builder replicas =
+        UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minReplicas());
     synchronized (monitor) {
       members.stream()
           .filter(stream -> stream.failure().isEmpty())
-          .forEach(stream -> copies.addNodes(stream.member().node()));
-      return viable() ? Optional.of(copies.build()) : Optional.empty();
+          .forEach(stream -> replicas.addNodes(stream.member().node()));
+      return viable() ? Optional.of(replicas.build()) : Optional.empty();
     }
   }
 
   /// Why this answer cannot be the receipt of this chunk, if it cannot.
-  Optional<String> judge(ChunkMember member, Receipt answer) {
+  Optional<String> judge(ChunkReplica member, Receipt response) {
     boolean right =
         ended
-            && answer.getNode() == member.node()
-            && answer.getPg() == placed.pg()
-            && answer.getEpoch() <= placed.epoch()
-            && answer.getChunk().getHigh() == placed.chunk().high()
-            && answer.getChunk().getLow() == placed.chunk().low()
-            && answer.getLength() == length
-            && answer.getChecksum() == checksum;
+            && response.getNode() == member.node()
+            && response.getPg() == placed.pg()
+            && response.getEpoch() <= placed.epoch()
+            && response.getChunk().getHigh() == placed.chunk().high()
+            && response.getChunk().getLow() == placed.chunk().low()
+            && response.getLength() == length
+            && response.getChecksum() == checksum;
     return right ? Optional.empty() : Optional.of("sent a receipt for something else");
   }
 
-  void receiptArrived(MemberStream<? extends MessageLite> stream) {
+  void receiptArrived(ReplicaStream<? extends MessageLite> stream) {
     nodes.well(stream.member());
     if (!stream.relayed()) {
-      nodes.written(stream.member(), sealedBytes);
+      nodes.written(stream.member(), encryptedBytes);
     }
-    if (received() == terms.minCopies()) {
+    if (received() == terms.minReplicas()) {
       enoughAt = System.nanoTime();
     }
     monitor.notifyAll();
   }
 
-  void memberFailed(MemberStream<? extends MessageLite> member) {
+  void memberFailed(ReplicaStream<? extends MessageLite> member) {
     if (member.blamed()) {
       nodes.failed(member.member());
     }
@@ -361,7 +370,7 @@ public final class ChunkUpload {
   }
 
   /// The member passes nothing on any more, so nobody hears of those that rely on it.
-  void relayEnded(MemberStream<? extends MessageLite> relay) {
+  void relayEnded(ReplicaStream<? extends MessageLite> relay) {
     members.stream()
         .filter(other -> other.reliesOn(relay))
         .forEach(other -> other.fail(relay.member().name() + " did not pass it on", false));
@@ -372,7 +381,7 @@ public final class ChunkUpload {
     synchronized (monitor) {
       Set<Integer> blamed = new TreeSet<>();
       members.stream()
-          .filter(MemberStream::blamed)
+          .filter(ReplicaStream::blamed)
           .forEach(member -> blamed.add(member.member().node()));
       return blamed;
     }
@@ -382,11 +391,11 @@ public final class ChunkUpload {
   public String failures() {
     synchronized (monitor) {
       List<String> words = new ArrayList<>();
-      for (MemberStream<? extends MessageLite> member : members) {
-        member.failure().ifPresent(why -> words.add(member.member().name() + ": " + why));
+      for (ReplicaStream<? extends MessageLite> member : members) {
+        member.failure().ifPresent(reason -> words.add(member.member().name() + ": " + reason));
       }
       return words.isEmpty()
-          ? "only " + members.size() + " of " + terms.minCopies() + " members are known"
+          ? "only " + members.size() + " of " + terms.minReplicas() + " members are known"
           : String.join("; ", words);
     }
   }

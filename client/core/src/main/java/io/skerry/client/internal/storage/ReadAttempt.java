@@ -6,7 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.client.internal.layout.BlockRequest;
-import io.skerry.client.internal.layout.ChunkMember;
+import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.types.ErrorTrailer;
@@ -33,10 +33,10 @@ public final class ReadAttempt
   private static final long HANGING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Of a frame beside its blocks; all of a frame stays in memory with them.
-  private static final int ENVELOPE_BYTES_MAX = 128 << 10;
+  private static final int MAX_ENVELOPE_BYTES = 128 << 10;
 
-  private final ChunkMember member;
-  private final StorageNodes nodes;
+  private final ChunkReplica member;
+  private final StorageNodeTracker nodes;
   private final BlockRequest request;
   private final Object lock;
   private final Congestion congestion;
@@ -51,7 +51,7 @@ public final class ReadAttempt
   private long lostBefore;
 
   /// @param lock notified when the attempt has ended, in one way or the other
-  ReadAttempt(ChunkMember member, StorageNodes nodes, BlockRequest request, Object lock) {
+  ReadAttempt(ChunkReplica member, StorageNodeTracker nodes, BlockRequest request, Object lock) {
     this.member = member;
     this.nodes = nodes;
     this.request = request;
@@ -60,7 +60,7 @@ public final class ReadAttempt
     this.lostBefore = congestion.lostNanos();
   }
 
-  public ChunkMember member() {
+  public ChunkReplica member() {
     return member;
   }
 
@@ -119,9 +119,9 @@ public final class ReadAttempt
       lostBefore = congestion.lostNanos();
       int size = frame.payloadBytes();
       bytes += size;
-      if (bytes > request.sealedBytes()
+      if (bytes > request.encryptedBytes()
           || frames.size() == request.blocks()
-          || frame.run().filter(run -> run.bytes().length - size <= ENVELOPE_BYTES_MAX).isEmpty()) {
+          || frame.run().filter(run -> run.bytes().length - size <= MAX_ENVELOPE_BYTES).isEmpty()) {
         fail("sent more than it was asked for", true);
         return;
       }
@@ -151,15 +151,15 @@ public final class ReadAttempt
     }
   }
 
-  private void fail(String why, boolean nodeIsToBlame) {
-    over(why, nodeIsToBlame);
-    stream.ifPresent(requests -> requests.cancel(why, null));
+  private void fail(String reason, boolean nodeIsToBlame) {
+    over(reason, nodeIsToBlame);
+    stream.ifPresent(requests -> requests.cancel(reason, null));
   }
 
   /// Notes a failure. A call that has ended by itself must not be cancelled as well: when it ends
   /// while it begins, gRPC would still send the request and find its call cancelled.
-  private void over(String why, boolean nodeIsToBlame) {
-    failure = Optional.of(why);
+  private void over(String reason, boolean nodeIsToBlame) {
+    failure = Optional.of(reason);
     blamed = nodeIsToBlame;
     frames.clear();
     lock.notifyAll();
@@ -186,11 +186,11 @@ public final class ReadAttempt
   /// @param better whether there is a member that nobody suspects; if not, a slow one is the best
   long giveUpAfter(long since, boolean better) {
     synchronized (lock) {
-      long patience = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
+      long timeout = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
       long unexcused = System.nanoTime() - progressAt - (congestion.lostNanos() - lostBefore);
-      long left = patience - Math.min(unexcused, silence(since, patience));
+      long left = timeout - Math.min(unexcused, silence(since, timeout));
       if (left <= 0) {
-        fail("sent nothing for " + TimeUnit.NANOSECONDS.toSeconds(patience) + " s", true);
+        fail("sent nothing for " + TimeUnit.NANOSECONDS.toSeconds(timeout) + " s", true);
       }
       return left;
     }
@@ -199,8 +199,8 @@ public final class ReadAttempt
   /// How long to wait on before somebody else is asked, too.
   long askOthersAfter(long since) {
     synchronized (lock) {
-      long patience = nodes.patience(member);
-      return patience - silence(since, patience);
+      long timeout = nodes.timeout(member);
+      return timeout - silence(since, timeout);
     }
   }
 
@@ -216,15 +216,15 @@ public final class ReadAttempt
   boolean slowerThan(ReadAttempt winner) {
     synchronized (lock) {
       return startedAt - winner.startedAt < 0
-          || (frames.isEmpty() && System.nanoTime() - startedAt >= nodes.patience(member));
+          || (frames.isEmpty() && System.nanoTime() - startedAt >= nodes.timeout(member));
     }
   }
 
   /// Time without a frame; at most half of the patience of it before somebody waited for the range,
   /// since nobody may have had time to receive any.
-  private long silence(long since, long patience) {
+  private long silence(long since, long timeout) {
     long now = System.nanoTime();
-    return Math.min(now - progressAt, now - since + patience / 2);
+    return Math.min(now - progressAt, now - since + timeout / 2);
   }
 
   /// What came, when it has ended.

@@ -20,12 +20,12 @@ public final class CertificateRenewal implements AutoCloseable {
   private static final long LOOK_MILLIS = 2_000;
 
   private final ScheduledThreadPoolExecutor timer = Timers.daemon("skerry-certificate");
-  private final Channels channels;
+  private final ChannelPool channels;
   private final Supplier<MutualTls> present;
   private Future<?> hurried = CompletableFuture.completedFuture(true);
 
   /// @param present answers the certificate to use now; may ask the cluster for it
-  public CertificateRenewal(Channels channels, Supplier<MutualTls> present) {
+  public CertificateRenewal(ChannelPool channels, Supplier<MutualTls> present) {
     this.channels = channels;
     this.present = present;
     ScheduledFuture<?> unused =

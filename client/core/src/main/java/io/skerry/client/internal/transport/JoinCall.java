@@ -46,7 +46,7 @@ import javax.net.ssl.SSLException;
 public final class JoinCall {
   private static final String PROOF_CONTEXT = "skerry-join-v1";
   private static final long ATTEMPT_SECONDS = 5;
-  private static final int ATTEMPT_GROWTH_MAX = 3;
+  private static final int MAX_ATTEMPT_GROWTH = 3;
   private static final long ROUND_PAUSE_MILLIS = 200;
 
   private final JoinToken token;
@@ -111,7 +111,7 @@ public final class JoinCall {
       try {
         // Each dead address of a name takes its time, so a second attempt gets more.
         int attempt = attempts.merge(server, 1, Integer::sum);
-        return verified(ask(server, ATTEMPT_SECONDS * Math.min(ATTEMPT_GROWTH_MAX, attempt)));
+        return verified(ask(server, ATTEMPT_SECONDS * Math.min(MAX_ATTEMPT_GROWTH, attempt)));
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
         last = server + ": " + stranger(e).orElseGet(() -> ErrorTrailer.reason(e));
@@ -174,7 +174,7 @@ public final class JoinCall {
   private JoinReply ask(String server, long seconds) {
     long left = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     ManagedChannel channel =
-        Channels.builder(server, ServerNames.ofRole(Role.METADATA)).sslContext(trust()).build();
+        ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA)).sslContext(trust()).build();
 
     try {
       return ClientCalls.blockingUnaryCall(
@@ -192,7 +192,7 @@ public final class JoinCall {
     try {
       return GrpcSslContexts.configure(
               GrpcSslContexts.forClient()
-                  .trustManager(new AuthorityPin(token.authorityFingerprint())),
+                  .trustManager(new PinnedCaVerifier(token.authorityFingerprint())),
               SslProvider.JDK)
           .protocols("TLSv1.3")
           .build();

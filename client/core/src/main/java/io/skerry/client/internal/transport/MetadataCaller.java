@@ -11,7 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
-import io.skerry.transport.security.Behalf;
+import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ public final class MetadataCaller {
   private final ManagedChannel channel;
   private final Executor loop;
   private final AtomicLong calls = new AtomicLong();
-  private Optional<CallLine> line = Optional.empty();
+  private Optional<RpcMultiplexer> line = Optional.empty();
 
   /// @param loop the connection's own thread
   MetadataCaller(ManagedChannel channel, Executor loop) {
@@ -50,23 +50,26 @@ public final class MetadataCaller {
 
   /// Makes a call and waits for its answer.
   ///
-  /// @param behalf whom it is made for; empty: the client itself
-  /// @param patienceMillis the longest wait
+  /// @param impersonation whom it is made for; empty: the client itself
+  /// @param timeoutMillis the longest wait
   /// @throws StatusRuntimeException if it fails; after its time with DEADLINE_EXCEEDED, and if this
   ///   thread is interrupted, which it stays, with CANCELLED
   public <Q, R> R call(
-      MethodDescriptor<Q, R> method, Q request, Optional<Behalf> behalf, long patienceMillis) {
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Optional<Impersonation> impersonation,
+      long timeoutMillis) {
     if (onNames(method) && calls.incrementAndGet() > CALLS_BEFORE) {
-      CallLine now = line();
+      RpcMultiplexer now = line();
       if (!now.full()) {
         ByteString header =
-            behalf.map(it -> ByteString.copyFrom(it.bytes())).orElse(ByteString.EMPTY);
-        return now.call(method, request, header, patienceMillis);
+            impersonation.map(it -> ByteString.copyFrom(it.bytes())).orElse(ByteString.EMPTY);
+        return now.call(method, request, header, timeoutMillis);
       }
     }
     CallOptions options =
-        CallOptions.DEFAULT.withDeadlineAfter(patienceMillis, TimeUnit.MILLISECONDS);
-    Channel on = behalf.map(it -> on(channel, it)).orElse(channel);
+        CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+    Channel on = impersonation.map(it -> on(channel, it)).orElse(channel);
     return ClientCalls.blockingUnaryCall(on, method, options, request);
   }
 
@@ -74,16 +77,17 @@ public final class MetadataCaller {
     return ON_NAMES.equals(method.getServiceName()) && !LIST.equals(method.getFullMethodName());
   }
 
-  private synchronized CallLine line() {
-    CallLine now = line.filter(CallLine::open).orElseGet(() -> new CallLine(channel, loop));
+  private synchronized RpcMultiplexer line() {
+    RpcMultiplexer now =
+        line.filter(RpcMultiplexer::open).orElseGet(() -> new RpcMultiplexer(channel, loop));
     line = Optional.of(now);
     return now;
   }
 
   /// The same with a header that says whom the call is made for.
-  private static Channel on(Channel channel, Behalf behalf) {
+  private static Channel on(Channel channel, Impersonation impersonation) {
     Metadata headers = new Metadata();
-    headers.put(Behalf.HEADER, behalf.bytes());
+    headers.put(Impersonation.HEADER, impersonation.bytes());
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// A call that a thread waits for: the one that made it.
 final class PendingCall {
   private final Thread caller = Thread.currentThread();
-  private volatile @Nullable CallAnswer answer;
+  private volatile @Nullable CallAnswer response;
   private volatile @Nullable StatusRuntimeException failure;
 
   void answer(CallAnswer told) {
-    answer = told;
+    response = told;
     LockSupport.unpark(caller);
   }
 
@@ -28,7 +28,7 @@ final class PendingCall {
   CallAnswer await(long millis) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (true) {
-      CallAnswer told = answer;
+      CallAnswer told = response;
       if (told != null) {
         return told;
       }
@@ -43,7 +43,7 @@ final class PendingCall {
             .asRuntimeException();
       }
       LockSupport.parkNanos(this, left);
-      if (Thread.currentThread().isInterrupted() && answer == null) {
+      if (Thread.currentThread().isInterrupted() && response == null) {
         throw Status.CANCELLED.withDescription("interrupted").asRuntimeException();
       }
     }

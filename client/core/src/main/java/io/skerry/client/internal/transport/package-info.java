@@ -1,5 +1,5 @@
 /// TLS connections to servers, one channel per address. Independent of files, leaders and sessions.
-/// Start at [Channels].
+/// Start at [ChannelPool].
 @NullMarked
 package io.skerry.client.internal.transport;
 

@@ -1,11 +1,11 @@
 package io.skerry.client.internal.write;
 
+import io.skerry.client.CommitAttributes;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
-import io.skerry.client.GivenAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
-import io.skerry.client.internal.layout.WantedPage;
+import io.skerry.client.internal.layout.ExtentPageRequest;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.read.ContentReader;
 import io.skerry.client.internal.read.ReadCursor;
@@ -72,7 +72,7 @@ public final class ContentEditor {
     int done = 0;
     while (done < length) {
       long at = position + done;
-      ContentReader present = opened(WantedPage.over(at, length - done));
+      ContentReader present = opened(ExtentPageRequest.over(at, length - done));
       if (at >= present.status().size()) {
         return done == 0 ? -1 : done;
       }
@@ -127,12 +127,12 @@ public final class ContentEditor {
   }
 
   private ContentReader committed() throws SkerryException {
-    return reader.isPresent() ? reader.get() : opened(WantedPage.BEGINNING);
+    return reader.isPresent() ? reader.get() : opened(ExtentPageRequest.BEGINNING);
   }
 
-  private ContentReader opened(WantedPage wanted) throws SkerryException {
+  private ContentReader opened(ExtentPageRequest wanted) throws SkerryException {
     forgetReader();
-    WriteHold held = writer.hold(); // the file may have been renamed or unlinked
+    WriteLease held = writer.hold(); // the file may have been renamed or unlinked
     OpenFileReply reply =
         context.calls().open(held.path(), held.inode(), held.handle(), held::fresh, wanted);
     reader =
@@ -182,11 +182,11 @@ public final class ContentEditor {
   }
 
   public synchronized void sync() throws SkerryException {
-    sync(GivenAttributes.NONE);
+    sync(CommitAttributes.NONE);
   }
 
   /// The same; if something is committed the file gets these attributes with it.
-  public synchronized void sync(GivenAttributes given) throws SkerryException {
+  public synchronized void sync(CommitAttributes given) throws SkerryException {
     if (writer.dirty()) {
       forgetReader();
     }

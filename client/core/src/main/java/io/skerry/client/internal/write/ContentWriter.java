@@ -1,12 +1,12 @@
 package io.skerry.client.internal.write;
 
+import io.skerry.client.CommitAttributes;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
-import io.skerry.client.GivenAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
-import io.skerry.client.internal.namespace.ManyExtents;
+import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.Failures;
 import io.skerry.proto.rpc.NewChunk;
@@ -24,8 +24,8 @@ public final class ContentWriter {
   private final WriteHandle handle;
   private final CreateOptions options;
   private final WrittenRanges written = new WrittenRanges();
-  private final Commits commits;
-  private final WriteHold hold;
+  private final CommitTracker commits;
+  private final WriteLease hold;
   private final ChunkPipeline chunks;
 
   /// Bare: noting it must need no memory.
@@ -47,7 +47,7 @@ public final class ContentWriter {
     this.path = path;
     this.handle = handle;
     this.options = options;
-    this.commits = new Commits(context, path, handle, options, shared);
+    this.commits = new CommitTracker(context, path, handle, options, shared);
     this.hold = commits.hold();
     this.chunks =
         new ChunkPipeline(context.budget(), () -> commits.inline(position, written.end()));
@@ -118,7 +118,7 @@ public final class ContentWriter {
   /// A commit brings no byte twice; what is written again waits for the first to be committed.
   private void moveTo(long place, int length) throws SkerryException, InterruptedException {
     if (written.overlap(place, place + length)) {
-      commit(chunks.takeAll(), GivenAttributes.NONE);
+      commit(chunks.takeAll(), CommitAttributes.NONE);
     } else if (place != position) {
       chunks.moveTo(place, length);
     }
@@ -131,7 +131,7 @@ public final class ContentWriter {
       return filling.get();
     }
     if (chunks.full()) {
-      commit(chunks.takeAll(), GivenAttributes.NONE);
+      commit(chunks.takeAll(), CommitAttributes.NONE);
     }
     PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
     chunk.memory().whenWanted(() -> storeIdle(chunk));
@@ -149,11 +149,11 @@ public final class ContentWriter {
 
   /// Makes everything written so far durable and visible.
   public synchronized void sync() throws SkerryException {
-    sync(GivenAttributes.NONE);
+    sync(CommitAttributes.NONE);
   }
 
   /// The same; if something is committed the file gets these attributes with it.
-  synchronized void sync(GivenAttributes given) throws SkerryException {
+  synchronized void sync(CommitAttributes given) throws SkerryException {
     usable();
     sticking(
         () -> {
@@ -164,7 +164,7 @@ public final class ContentWriter {
         });
   }
 
-  private void commit(List<NewChunk> stored, GivenAttributes given)
+  private void commit(List<NewChunk> stored, CommitAttributes given)
       throws SkerryException, InterruptedException {
     commits.commit(stored, given, closed && hold.end());
     commits.supply().clear();
@@ -177,7 +177,7 @@ public final class ContentWriter {
     sticking(
         () ->
             commits.became(
-                ManyExtents.truncate(
+                IncrementalExtentRemoval.truncate(
                     size,
                     part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
                     () -> context.calls().size(hold.byNumber()))));
@@ -225,7 +225,7 @@ public final class ContentWriter {
     List<NewChunk> stored = chunks.takeAll();
     Optional<Instant> mtime = options.mtime();
     if (!stored.isEmpty() || commits.due()) {
-      commit(stored, GivenAttributes.ofTimes(Optional.empty(), mtime));
+      commit(stored, CommitAttributes.ofTimes(Optional.empty(), mtime));
     } else if (mtime.isPresent()) {
       commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
     }
@@ -271,7 +271,7 @@ public final class ContentWriter {
     return position;
   }
 
-  WriteHold hold() {
+  WriteLease hold() {
     return hold;
   }
 

@@ -1,13 +1,13 @@
 package io.skerry.client.internal.write;
 
+import io.skerry.client.CommitAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
 import io.skerry.client.FileLocks;
 import io.skerry.client.FileStatus;
-import io.skerry.client.GivenAttributes;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.lock.OpenLocks;
+import io.skerry.client.internal.lock.HandleLocks;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,11 +16,11 @@ import java.util.Optional;
 /// The caller's handle to a [ContentEditor]: validates arguments and owns the advisory locks.
 public final class EditorHandle implements FileEditor {
   private final ContentEditor content;
-  private final OpenLocks locks;
+  private final HandleLocks locks;
 
   public EditorHandle(ContentEditor content, FileLocks locks) {
     this.content = content;
-    this.locks = new OpenLocks(locks, this::byNumber, content::sync);
+    this.locks = new HandleLocks(locks, this::byNumber, content::sync);
   }
 
   @Override
@@ -87,7 +87,7 @@ public final class EditorHandle implements FileEditor {
   }
 
   @Override
-  public void sync(GivenAttributes given) throws SkerryException {
+  public void sync(CommitAttributes given) throws SkerryException {
     content.sync(given);
   }
 

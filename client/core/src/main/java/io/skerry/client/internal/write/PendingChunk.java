@@ -3,15 +3,15 @@ package io.skerry.client.internal.write;
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.buffer.ChunkMemory;
+import io.skerry.client.internal.buffer.ChunkReservation;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.crypto.BlockCompressor;
-import io.skerry.client.internal.layout.PlacedChunk;
+import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.ChunkUpload;
-import io.skerry.client.internal.storage.SealedChunk;
-import io.skerry.client.internal.time.Pause;
+import io.skerry.client.internal.storage.EncryptedChunk;
+import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.NewChunk;
@@ -36,29 +36,33 @@ public final class PendingChunk {
   private final DataContext context;
   private final RemotePath path;
   private final WriteHandle handle;
-  private final ChunkSupply supply;
+  private final ChunkPreallocator supply;
   private final long offset;
   private final int frameBytes;
-  private final ChunkMemory memory;
+  private final ChunkReservation memory;
   private final List<Jump> jumps = new ArrayList<>();
   private byte[] open = new byte[0];
   private int openBytes;
   private int limit;
   private boolean ended;
   private boolean inline;
-  private Optional<SealedChunk> sealed = Optional.empty();
-  private Optional<PlacedChunk> placed = Optional.empty();
+  private Optional<EncryptedChunk> encrypted = Optional.empty();
+  private Optional<LocatedChunk> placed = Optional.empty();
   private Optional<ChunkUpload> upload = Optional.empty();
   private Optional<NewChunk> result = Optional.empty();
 
   public PendingChunk(
-      DataContext context, RemotePath path, WriteHandle handle, ChunkSupply supply, long offset) {
+      DataContext context,
+      RemotePath path,
+      WriteHandle handle,
+      ChunkPreallocator supply,
+      long offset) {
     this.context = context;
     this.path = path;
     this.handle = handle;
     this.supply = supply;
     this.offset = offset;
-    this.memory = new ChunkMemory(context.budget());
+    this.memory = new ChunkReservation(context.budget());
     this.frameBytes = Math.max(1, FRAME_BYTES / handle.blockBytes()) * handle.blockBytes();
     this.limit = Math.min(chunkLimit(), frameBytes);
   }
@@ -81,14 +85,14 @@ public final class PendingChunk {
   /// Lets the next bytes belong to another place of the file, if so many fit into the first frame.
   /// No more follow then: one byte that is alive keeps a whole chunk (ADR 0138).
   boolean jump(long place, int count) {
-    boolean fits = sealed.isEmpty() && count <= limit - openBytes;
+    boolean fits = encrypted.isEmpty() && count <= limit - openBytes;
     if (fits) {
       jumps.add(Jump.newBuilder().setChunkOffset(openBytes).setOffset(place).build());
     }
     return fits;
   }
 
-  ChunkMemory memory() {
+  ChunkReservation memory() {
     return memory;
   }
 
@@ -124,7 +128,7 @@ public final class PendingChunk {
   }
 
   private int length() {
-    return sealed.map(SealedChunk::length).orElse(0) + openBytes;
+    return encrypted.map(EncryptedChunk::length).orElse(0) + openBytes;
   }
 
   /// Takes bytes, at most up to the limit. Whole frames are sealed from where they lie.
@@ -176,24 +180,24 @@ public final class PendingChunk {
   /// Seals a frame. The first one waits for the second: a chunk of one frame is sent otherwise.
   private void ship(byte[] plain, int from, int count)
       throws SkerryException, InterruptedException {
-    if (sealed.isEmpty()) {
-      PlacedChunk place = inline ? supply.takeInline() : supply.take(Set.of());
+    if (encrypted.isEmpty()) {
+      LocatedChunk place = inline ? supply.takeInline() : supply.take(Set.of());
       placed = Optional.of(place);
       // Where the blocks of an inline chunk begin nothing says: one alone may be compressed.
       boolean several = inline && count > handle.blockBytes();
-      sealed =
+      encrypted =
           Optional.of(
-              new SealedChunk(
+              new EncryptedChunk(
                   handle.key().cipher(place.chunk()),
                   handle.blockBytes(),
                   context.frames(),
                   several ? BlockCompressor.NONE : handle.compressor()));
-      sealed.get().add(plain, from, count);
+      encrypted.get().add(plain, from, count);
       return;
     }
-    SealedChunk chunk = sealed.get();
+    EncryptedChunk chunk = encrypted.get();
     if (upload.isEmpty()) {
-      PlacedChunk place = placed.orElseThrow();
+      LocatedChunk place = placed.orElseThrow();
       begun(
           ChunkUpload.start(
               place,
@@ -222,7 +226,7 @@ public final class PendingChunk {
   /// No byte follows, and the metadata service will keep them: nothing is sent before the commit.
   /// Of a chunk that is partly on its way already the rest is sent after it.
   public void endInline() throws SkerryException, InterruptedException {
-    if (ended || sealed.isPresent() || !jumps.isEmpty()) {
+    if (ended || encrypted.isPresent() || !jumps.isEmpty()) {
       end();
       return;
     }
@@ -240,7 +244,7 @@ public final class PendingChunk {
     if (openBytes > 0) {
       shipOpen();
     }
-    SealedChunk chunk = sealed.orElseThrow();
+    EncryptedChunk chunk = encrypted.orElseThrow();
     if (upload.isEmpty()) {
       begun(
           ChunkUpload.put(
@@ -287,16 +291,16 @@ public final class PendingChunk {
     Optional<List<Receipt>> receipts = last.receipts();
     Set<Integer> failed = new TreeSet<>();
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    Pause pause = new Pause();
+    Backoff pause = new Backoff();
     while (receipts.isEmpty()) {
       failed.addAll(last.blamedNodes());
-      String why = last.failures();
+      String reason = last.failures();
       last.cancel();
       if (deadline.isExpired()) {
         throw new SkerryException(
             ErrorCode.NOT_ENOUGH_COPIES,
             path.toString(),
-            path + ": too few storage nodes took the data (" + why + ')');
+            path + ": too few storage nodes took the data (" + reason + ')');
       }
       pause.take(deadline);
       last = again(failed);
@@ -307,9 +311,9 @@ public final class PendingChunk {
   }
 
   private ChunkUpload again(Set<Integer> failed) throws SkerryException, InterruptedException {
-    PlacedChunk place = supply.take(failed);
-    SealedChunk chunk = sealed.orElseThrow();
-    chunk.sealAgain(handle.key().cipher(place.chunk()));
+    LocatedChunk place = supply.take(failed);
+    EncryptedChunk chunk = encrypted.orElseThrow();
+    chunk.encryptAgain(handle.key().cipher(place.chunk()));
     if (chunk.frames().size() == 1) {
       return ChunkUpload.put(place, context.nodes(), handle.terms(place), chunk);
     }
@@ -324,13 +328,13 @@ public final class PendingChunk {
     return attempt;
   }
 
-  private NewChunk stored(PlacedChunk place, List<Receipt> receipts) throws SkerryException {
+  private NewChunk stored(LocatedChunk place, List<Receipt> receipts) throws SkerryException {
     supply.stored(place);
     return named(place).addAllReceipts(receipts).build();
   }
 
   private NewChunk withBytes() {
-    SealedChunk chunk = sealed.orElseThrow();
+    EncryptedChunk chunk = encrypted.orElseThrow();
     BlockRun frame = chunk.frames().get(0);
     return named(placed.orElseThrow())
         .setSealed(ByteString.copyFrom(frame.bytes(), frame.offset(), frame.length()))
@@ -338,7 +342,7 @@ public final class PendingChunk {
         .build();
   }
 
-  private NewChunk.Builder named(PlacedChunk place) {
+  private NewChunk.Builder named(LocatedChunk place) {
     return NewChunk.newBuilder()
         .setOffset(offset)
         .setChunk(ChunkId.newBuilder().setHigh(place.chunk().high()).setLow(place.chunk().low()))
@@ -355,6 +359,6 @@ public final class PendingChunk {
   private void release() {
     memory.giveBack();
     boolean nobodyHolds = inline || received();
-    sealed.ifPresent(chunk -> chunk.release(nobodyHolds));
+    encrypted.ifPresent(chunk -> chunk.release(nobodyHolds));
   }
 }

@@ -13,8 +13,8 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ContentCache;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.client.stats.ContentCacheStatistics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ final class ContentCacheTest {
   private static final int LENGTH = 3_000_001;
 
   @TempDir private Path directory;
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
   private final byte[] content = new byte[LENGTH];
 
   @SuppressWarnings("NullAway.Init")
@@ -45,7 +45,7 @@ final class ContentCacheTest {
   @BeforeEach
   void start() throws Exception {
     new Random(1).nextBytes(content);
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     write();
   }
 

@@ -54,7 +54,7 @@ final class MemoryBudgetTest {
   @Timeout(30)
   void nobodyWaitsForAWriterThatIsNotAtWork() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
-    assertTrue(new ChunkMemory(budget).tryTake(CHUNK));
+    assertTrue(new ChunkReservation(budget).tryTake(CHUNK));
 
     assertFalse(budget.takeFromWriters(1, TimeUnit.HOURS.toMillis(1)));
   }
@@ -63,7 +63,7 @@ final class MemoryBudgetTest {
   @Timeout(30)
   void oneThatIsAtWorkIsWaitedFor() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
-    ChunkMemory other = new ChunkMemory(budget);
+    ChunkReservation other = new ChunkReservation(budget);
     assertTrue(other.tryTake(CHUNK));
     other.beginWork();
     FutureTask<Boolean> taken = new FutureTask<>(() -> budget.takeFromWriters(1, 30_000));

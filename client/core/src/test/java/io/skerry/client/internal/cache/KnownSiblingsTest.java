@@ -1,6 +1,6 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Asker.OWN;
+import static io.skerry.client.internal.cache.Principal.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 
 /// P2: when a client may say by itself that a name is free.
 class KnownSiblingsTest {
-  private static final Duration LIFE = Cacheable.PLACE.life();
+  private static final Duration LIFE = CacheableQuery.PLACE.life();
   private static final long LEASE = 7;
   private static final long MARK = -5;
 
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
-  private final AnswerCache cache = new AnswerCache(1 << 20, LIFE, () -> now);
+  private final MetadataCache cache = new MetadataCache(1 << 20, LIFE, () -> now);
 
   @BeforeEach
   void lease() {
@@ -38,17 +38,17 @@ class KnownSiblingsTest {
     return new RemotePath("demo", List.of("d", name));
   }
 
-  private AnswerCache.Question ask() {
+  private MetadataCache.Question ask() {
     return cache.ask(OWN.key(stat(path("any").reference())));
   }
 
   /// The directory had the name "old" only.
-  private void answer(AnswerCache.Question asked) {
+  private void answer(MetadataCache.Question asked) {
     Delegated granted = Delegated.newBuilder().setNumber(1).addInodes(MARK).build();
     Siblings all =
         Siblings.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
     cache.placed(
-        asked, Questions.siblings(path("any").reference()).orElseThrow(), all, granted, LIFE);
+        asked, CacheKeys.siblings(path("any").reference()).orElseThrow(), all, granted, LIFE);
     cache.failed(asked);
   }
 
@@ -57,7 +57,7 @@ class KnownSiblingsTest {
   }
 
   private Foreseen make(String name) {
-    return cache.foresee(OWN, path(name), OwnChange.Kind.ADDING);
+    return cache.foresee(OWN, path(name), SelfInvalidation.Kind.ADDING);
   }
 
   @Test
@@ -84,7 +84,7 @@ class KnownSiblingsTest {
     assertFalse(free("new"));
     assertEquals(0, make("new").getDirectory(), "the first one would end it for both");
     now += LIFE.toNanos() / 2;
-    AnswerCache.Question slow = ask();
+    MetadataCache.Question slow = ask();
     cache.decided(foreseen);
 
     now += LIFE.toNanos() - 1;
@@ -104,7 +104,7 @@ class KnownSiblingsTest {
   void aNameThatIsTakenForAnotherIsNotForeseenSoTheServiceAsksBack() {
     answer(ask());
     StatRequest other = stat(path("Aa").reference());
-    assertEquals(Questions.topic(other), Questions.topic(path("BB")));
+    assertEquals(CacheKeys.topic(other), CacheKeys.topic(path("BB")));
     StatReply found =
         StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
     Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();

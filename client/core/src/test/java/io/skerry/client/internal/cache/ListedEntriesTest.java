@@ -1,6 +1,6 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Asker.OWN;
+import static io.skerry.client.internal.cache.Principal.OWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Test;
 /// P2 for what a listing of directory 2, with the files 5 and 6, says of single entries.
 class ListedEntriesTest {
   private static final long WAY = 1L << 62;
-  private static final Duration LIFE = Cacheable.LIST.life();
+  private static final Duration LIFE = CacheableQuery.LIST.life();
 
   private long now;
-  private final AnswerCache cache = new AnswerCache(1 << 20, Duration.ZERO, () -> now);
+  private final MetadataCache cache = new MetadataCache(1 << 20, Duration.ZERO, () -> now);
   private final RemotePath directory = new RemotePath("demo", List.of()).from(new StartInode(2));
-  private final AnswerCache.Question asked;
+  private final MetadataCache.Question asked;
 
   ListedEntriesTest() {
     cache.begun(7, Long.MAX_VALUE);
@@ -44,7 +44,7 @@ class ListedEntriesTest {
       page.addEntriesBuilder().setName("f" + inode).getAttributesBuilder().setInode(inode);
     }
     cache.listed(asked, page.build());
-    cache.answered(asked, page.build(), Cacheable.LIST.delegated().apply(page.build()), LIFE);
+    cache.answered(asked, page.build(), CacheableQuery.LIST.delegated().apply(page.build()), LIFE);
   }
 
   private List<String> known() {
@@ -126,7 +126,7 @@ class ListedEntriesTest {
   @Test
   void whoRemovesOneGivesItBackWithTheDirectory() {
     answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
-    Foreseen foreseen = cache.foresee(OWN, directory.child("f5"), OwnChange.Kind.REMOVING);
+    Foreseen foreseen = cache.foresee(OWN, directory.child("f5"), SelfInvalidation.Kind.REMOVING);
     assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReturned(0).getInodesList()));
     assertEquals(List.of("f6"), known());
   }

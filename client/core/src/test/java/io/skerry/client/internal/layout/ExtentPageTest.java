@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
-import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.NavigableMap;
@@ -31,13 +31,13 @@ final class ExtentPageTest {
   }
 
   private static ExtentPage aged(int seconds) {
-    PlacedChunk stored = PlacedChunk.nowhere(ChunkId.of(1, 1, 1));
-    PlacedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
+    LocatedChunk stored = LocatedChunk.nowhere(ChunkId.of(1, 1, 1));
+    LocatedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
     NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
     extents.put(STORED, new PlacedExtent(STORED, 10, 0, 10, stored, key, 4096));
     extents.put(INLINE, new PlacedExtent(INLINE, 10, 0, 10, inline, key, 4096));
-    long granted = ElapsedTime.nanos() - TimeUnit.SECONDS.toNanos(seconds);
+    long granted = SuspendAwareClock.nanos() - TimeUnit.SECONDS.toNanos(seconds);
     return new ExtentPage(0, 30, extents, granted, List.of(), ByteString.EMPTY, 0);
   }
 }

@@ -19,7 +19,7 @@ class ExtentPagesTest {
 
   private ExtentPage load(long from) {
     int count = pages.wantedAt(from);
-    PlacedChunk chunk = PlacedChunk.nowhere(new ChunkId(1, 1));
+    LocatedChunk chunk = LocatedChunk.nowhere(new ChunkId(1, 1));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
     NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
     for (long at = from; at < from + count; at++) {

@@ -10,10 +10,10 @@ import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedLocks;
-import io.skerry.client.fake.PlayedNames;
-import io.skerry.client.fake.PlayedServer;
-import io.skerry.client.fake.PlayedSessions;
+import io.skerry.client.fake.FakeLocks;
+import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeServer;
+import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
@@ -28,12 +28,12 @@ final class LostLockAnswerTest {
   @Test
   void aLockThatMayHaveBeenTakenIsGivenBack() throws Exception {
     TestAuthority authority = new TestAuthority();
-    PlayedLocks locks = new PlayedLocks();
-    try (PlayedServer server =
-        new PlayedServer(
+    FakeLocks locks = new FakeLocks();
+    try (FakeServer server =
+        new FakeServer(
             authority.identity(Role.METADATA, "m1").serverContext(),
-            new PlayedNames(),
-            new PlayedSessions(60_000),
+            new FakeNames(),
+            new FakeSessions(60_000),
             locks)) {
       ClientConfig config =
           ClientConfig.of(

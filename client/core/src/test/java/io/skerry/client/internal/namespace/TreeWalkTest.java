@@ -65,16 +65,16 @@ final class TreeWalkTest {
   void p7AWalkThatIsLeftStopsSoonerTheSoonerItIsLeft() throws Exception {
     Iterator<TreeEntry> top = walk(ALL, queued::add, 3_000);
     runQueued();
-    assertEquals(1 + TreeWalk.CALLS_MAX, asked.size());
+    assertEquals(1 + TreeWalk.MAX_CALLS, asked.size());
     enter(top, 100);
-    assertEquals(1 + 100 + TreeWalk.PAGES_MAX, asked.size());
+    assertEquals(1 + 100 + TreeWalk.MAX_PAGES, asked.size());
   }
 
   @Test
   void p7FewLargePagesAreHeldAndNoneThatWerePassedOver() throws Exception {
     Iterator<TreeEntry> top = walk(2, queued::add, 500, 1_000);
     enter(top, 50);
-    assertTrue(asked.size() <= 1 + 50 + TreeWalk.HELD_MAX / 1_000 + TreeWalk.CALLS_MAX);
+    assertTrue(asked.size() <= 1 + 50 + TreeWalk.MAX_HELD / 1_000 + TreeWalk.MAX_CALLS);
     IntStream.range(0, 200).forEach(i -> top.next());
     enter(top, 1);
     assertTrue(asked.contains("/265") && !asked.contains("/200"), asked.toString());
@@ -111,7 +111,7 @@ final class TreeWalkTest {
   private void runQueued() {
     queued.removeIf(task -> ((Future<?>) task).isDone()); // by the walk itself
     while (!queued.isEmpty()) {
-      assertTrue(queued.size() <= TreeWalk.CALLS_MAX);
+      assertTrue(queued.size() <= TreeWalk.MAX_CALLS);
       queued.remove().run();
     }
   }

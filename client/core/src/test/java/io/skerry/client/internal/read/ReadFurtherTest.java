@@ -10,7 +10,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
+import io.skerry.client.fake.FakeCluster;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -30,14 +30,14 @@ final class ReadFurtherTest {
     new Random(7).nextBytes(CONTENT);
   }
 
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
 
   @SuppressWarnings("NullAway.Init")
   ReadFurtherTest() {}
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
   }
 
   @AfterEach

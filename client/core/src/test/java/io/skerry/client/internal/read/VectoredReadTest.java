@@ -9,9 +9,9 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.ReadRange;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,11 +32,11 @@ final class VectoredReadTest {
   private static final int SIZE = 3_000_000;
 
   private final byte[] content = new byte[SIZE];
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
 
   @BeforeEach
   void write() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
     new Random(1).nextBytes(content);
     try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
       writer.write(content);
@@ -110,6 +110,6 @@ final class VectoredReadTest {
   }
 
   private int reads() {
-    return cluster.storages().stream().mapToInt(PlayedStorage::reads).sum();
+    return cluster.storages().stream().mapToInt(FakeStorage::reads).sum();
   }
 }

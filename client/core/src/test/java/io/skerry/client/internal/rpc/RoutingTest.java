@@ -14,9 +14,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedNames;
-import io.skerry.client.fake.PlayedServer;
-import io.skerry.client.fake.PlayedSessions;
+import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeServer;
+import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.types.ErrorCode;
@@ -36,11 +36,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class RoutingTest {
   private final TestAuthority authority = new TestAuthority();
-  private final PlayedNames names = new PlayedNames();
-  private final PlayedNames otherNames = new PlayedNames();
-  private final PlayedSessions sessions = new PlayedSessions(600);
-  private PlayedServer server;
-  private PlayedServer other;
+  private final FakeNames names = new FakeNames();
+  private final FakeNames otherNames = new FakeNames();
+  private final FakeSessions sessions = new FakeSessions(600);
+  private FakeServer server;
+  private FakeServer other;
 
   @SuppressWarnings("NullAway.Init")
   RoutingTest() {}
@@ -48,8 +48,8 @@ final class RoutingTest {
   @BeforeEach
   void start() throws Exception {
     MutualTls tls = authority.identity(Role.METADATA, "m1");
-    server = new PlayedServer(tls.serverContext(), names, sessions);
-    other = new PlayedServer(tls.serverContext(), otherNames, sessions);
+    server = new FakeServer(tls.serverContext(), names, sessions);
+    other = new FakeServer(tls.serverContext(), otherNames, sessions);
   }
 
   @AfterEach
@@ -142,7 +142,7 @@ final class RoutingTest {
             kept.add(servers);
           }
         };
-    ToldServers servers = new ToldServers(List.of("first:1"), hints);
+    ServerDiscovery servers = new ServerDiscovery(List.of("first:1"), hints);
     assertEquals(List.of("old:1", "first:1"), servers.all());
     servers.learn(ServerList.getDefaultInstance());
     servers.learn(servers(9, "old:1"));
@@ -310,12 +310,12 @@ final class RoutingTest {
 
   @Test
   void aServerThatKeepsNamingADeadLeaderHidesNobody() {
-    Search search = new Search(new ArrayList<>(List.of("dead", "learner", "leader")));
+    LeaderSearch search = new LeaderSearch(new ArrayList<>(List.of("dead", "learner", "leader")));
     for (int i = 0; i < 3; i++) {
       String asked = search.next();
       Throwable failure =
           asked.equals("dead") ? lost() : ErrorTrailer.exception(ErrorCode.NOT_LEADER, "", "dead");
-      search.failed(asked, Verdict.of(failure));
+      search.failed(asked, RetryDecision.of(failure));
     }
     assertEquals("leader", search.next());
     assertEquals(Optional.of("dead"), search.silentLeader());
@@ -324,7 +324,8 @@ final class RoutingTest {
   @Test
   void aHandshakeWithoutAnAnswerIsNoRefusal() {
     Throwable silence = new SslHandshakeTimeoutException("timed out");
-    Verdict verdict = Verdict.of(Status.UNAVAILABLE.withCause(silence).asRuntimeException());
-    assertEquals(Verdict.Next.OTHER_SERVER, verdict.next());
+    RetryDecision verdict =
+        RetryDecision.of(Status.UNAVAILABLE.withCause(silence).asRuntimeException());
+    assertEquals(RetryDecision.Next.OTHER_SERVER, verdict.next());
   }
 }

@@ -9,17 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.skerry.client.config.LeaderHints;
-import io.skerry.client.fake.PlayedNames;
-import io.skerry.client.fake.PlayedServer;
-import io.skerry.client.fake.PlayedSessions;
+import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeServer;
+import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
-import io.skerry.client.internal.rpc.CallClock;
+import io.skerry.client.internal.rpc.CallDeadline;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
-import io.skerry.client.internal.time.ElapsedTime;
+import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.transport.CertificateRenewal;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.MakeDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class WakingTest {
   private final TestAuthority authority = new TestAuthority();
-  private final PlayedNames names = new PlayedNames();
-  private final PlayedSessions played = new PlayedSessions(600_000);
-  private final PlayedServer server =
-      new PlayedServer(authority.identity(Role.METADATA, "m1").serverContext(), names, played);
-  private final Channels channels = new Channels(authority.identity(Role.USER, "alice"));
+  private final FakeNames names = new FakeNames();
+  private final FakeSessions played = new FakeSessions(600_000);
+  private final FakeServer server =
+      new FakeServer(authority.identity(Role.METADATA, "m1").serverContext(), names, played);
+  private final ChannelPool channels = new ChannelPool(authority.identity(Role.USER, "alice"));
 
   WakingTest() throws IOException {}
 
@@ -80,7 +80,7 @@ final class WakingTest {
   void p8NoChangeIsSentInASessionThatMayHaveEnded() throws Exception {
     try (Sessions sessions = new Sessions(router(Optional.empty()))) {
       Session old = sessions.current("demo");
-      old.renewed(ElapsedTime.nanos() - TimeUnit.HOURS.toNanos(8), 0);
+      old.renewed(SuspendAwareClock.nanos() - TimeUnit.HOURS.toNanos(8), 0);
       played.expire();
       sessions.mutate(
           "demo",
@@ -108,7 +108,7 @@ final class WakingTest {
     Thread other = new Thread(turn::lock);
     other.start();
     other.join();
-    Deadline deadline = CallClock.deadline(Duration.ofMillis(50), System::nanoTime);
+    Deadline deadline = CallDeadline.deadline(Duration.ofMillis(50), System::nanoTime);
 
     CallFailedException failure =
         assertThrows(
@@ -121,7 +121,7 @@ final class WakingTest {
   @Test
   void aCallDoesNotSpendItsTimeOnAPauseOfItsProcess() throws Exception {
     Deadline deadline =
-        CallClock.deadline(
+        CallDeadline.deadline(
             Duration.ofSeconds(30), () -> TimeUnit.HOURS.toNanos(names.seen().size()));
     names.refuseNext(Status.DEADLINE_EXCEEDED.asRuntimeException());
     assertEquals(7, make(router(Optional.empty()), deadline));

@@ -3,12 +3,12 @@ package io.skerry.client.internal.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.fake.PlayedStorage.Mood;
-import io.skerry.client.internal.layout.ChunkMember;
-import io.skerry.client.internal.layout.PlacedChunk;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.transport.marshal.BlockRun;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +21,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ChunkUploadTest {
   private static final int BLOCK_BYTES = 256 << 10;
-  private static final UploadTerms TWO = new UploadTerms(BLOCK_BYTES, 2, /* allReceipts= */ false);
-  private static final UploadTerms ALL = new UploadTerms(BLOCK_BYTES, 2, /* allReceipts= */ true);
+  private static final UploadRequirements TWO =
+      new UploadRequirements(BLOCK_BYTES, 2, /* allReceipts= */ false);
+  private static final UploadRequirements ALL =
+      new UploadRequirements(BLOCK_BYTES, 2, /* allReceipts= */ true);
 
   private final DirectNodes direct = new DirectNodes();
-  private final byte[] block = new byte[BLOCK_BYTES + SealedLayout.TAG_BYTES];
-  private final int checksum = SealedLayout.checksum(block);
+  private final byte[] block = new byte[BLOCK_BYTES + BlockLayout.TAG_BYTES];
+  private final int checksum = BlockLayout.checksum(block);
 
   ChunkUploadTest() throws Exception {}
 
@@ -35,15 +37,15 @@ final class ChunkUploadTest {
     direct.close();
   }
 
-  private ChunkUpload start(UploadTerms terms, boolean secondIsUp) {
-    List<ChunkMember> members =
+  private ChunkUpload start(UploadRequirements terms, boolean secondIsUp) {
+    List<ChunkReplica> members =
         List.of(
             direct.member(1, "a", /* up= */ true),
             direct.member(2, "a", secondIsUp),
             direct.member(3, "a", /* up= */ true));
     ChunkId chunk = new ChunkId(1, DirectNodes.CHUNK);
-    PlacedChunk placed =
-        new PlacedChunk(
+    LocatedChunk placed =
+        new LocatedChunk(
             0, chunk, DirectNodes.PG, 0, members, 0, Optional.empty(), Optional.empty(), 0);
     return ChunkUpload.start(placed, direct.nodes(), terms);
   }

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.crypto.BlockCompressor;
 import io.skerry.client.internal.crypto.ChunkCipher;
-import io.skerry.client.internal.crypto.PlainBlocks;
+import io.skerry.client.internal.crypto.PlaintextBlocks;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.crypto.Zstandard;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.SealedLayout;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
@@ -64,14 +64,15 @@ final class CompressedBlocksTest {
     return bytes;
   }
 
-  private static byte[] opened(SealedChunk chunk, ChunkId id) throws UnreadableBlockException {
-    PlainBlocks plain = new PlainBlocks(new ChunkCipher(KEY, id), new byte[chunk.length()], 0);
+  private static byte[] opened(EncryptedChunk chunk, ChunkId id) throws UnreadableBlockException {
+    PlaintextBlocks plain =
+        new PlaintextBlocks(new ChunkCipher(KEY, id), new byte[chunk.length()], 0);
     for (BlockRun frame : chunk.frames()) {
       int at = frame.offset();
       for (int i = 0; i < frame.blocks(); i++) {
         int block = frame.firstBlock() + i;
-        int bytes = SealedLayout.plainBytes(chunk.length(), BLOCK, block);
-        int size = frame.measured() ? frame.length(i) : bytes + SealedLayout.TAG_BYTES;
+        int bytes = BlockLayout.plainBytes(chunk.length(), BLOCK, block);
+        int size = frame.measured() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
         assertTrue(plain.add(block, ByteBuffer.wrap(frame.bytes(), at, size), bytes));
         at += size;
       }
@@ -94,17 +95,17 @@ final class CompressedBlocksTest {
       byte[] around = new byte[content.length + 7];
       System.arraycopy(content, 0, around, 3, content.length);
       ChunkCipher cipher = new ChunkCipher(KEY, CHUNK);
-      SealedChunk chunk = new SealedChunk(cipher, BLOCK, new ArrayPool(0), compressor());
+      EncryptedChunk chunk = new EncryptedChunk(cipher, BLOCK, new ArrayPool(0), compressor());
       int first = Math.min(content.length, 2 * BLOCK);
       chunk.add(around, 3, first);
       if (first < content.length) {
         chunk.add(around, 3 + first, content.length - first);
       }
-      long sealedBytes = chunk.sum().sealedBytes();
+      long encryptedBytes = chunk.sum().encryptedBytes();
       assertArrayEquals(content, opened(chunk, CHUNK));
-      chunk.sealAgain(new ChunkCipher(KEY, OTHER));
+      chunk.encryptAgain(new ChunkCipher(KEY, OTHER));
       assertArrayEquals(content, opened(chunk, OTHER));
-      assertEquals(sealedBytes, chunk.sum().sealedBytes());
+      assertEquals(encryptedBytes, chunk.sum().encryptedBytes());
     }
   }
 
@@ -129,15 +130,15 @@ final class CompressedBlocksTest {
     assertEquals(0, new BlockCompressor(77).compress(text(BLOCK), 0, BLOCK, target, 0));
   }
 
-  private static byte[] sealedFrame(byte[] frame) {
-    byte[] sealed = new byte[frame.length + SealedLayout.TAG_BYTES];
-    cipher().sealCompressed(3, ByteBuffer.wrap(frame), sealed, 0);
-    return sealed;
+  private static byte[] encryptedFrame(byte[] frame) {
+    byte[] encrypted = new byte[frame.length + BlockLayout.TAG_BYTES];
+    cipher().encryptCompressed(3, ByteBuffer.wrap(frame), encrypted, 0);
+    return encrypted;
   }
 
   /// Java refuses to seal the same block twice in turn.
   private static ChunkCipher cipher() {
-    new ChunkCipher(KEY, OTHER).seal(9, ByteBuffer.allocate(1), new byte[17], 0);
+    new ChunkCipher(KEY, OTHER).encrypt(9, ByteBuffer.allocate(1), new byte[17], 0);
     return new ChunkCipher(KEY, CHUNK);
   }
 
@@ -146,23 +147,24 @@ final class CompressedBlocksTest {
     return Arrays.copyOf(target, Zstandard.compress(plain, 0, plain.length, target, 0));
   }
 
-  private static boolean opens(byte[] sealed, int plainBytes) throws UnreadableBlockException {
-    PlainBlocks plain = new PlainBlocks(new ChunkCipher(KEY, CHUNK), new byte[2 * BLOCK], 0);
-    return plain.add(3, ByteBuffer.wrap(sealed), plainBytes);
+  private static boolean opens(byte[] encrypted, int plainBytes) throws UnreadableBlockException {
+    PlaintextBlocks plain =
+        new PlaintextBlocks(new ChunkCipher(KEY, CHUNK), new byte[2 * BLOCK], 0);
+    return plain.add(3, ByteBuffer.wrap(encrypted), plainBytes);
   }
 
   @Test
   void blocksOfAnotherLengthOrKindAreNotWhatWasSealed() throws Exception {
     byte[] frame = compressed(text(BLOCK));
-    byte[] sealed = sealedFrame(frame);
-    assertTrue(opens(sealed, BLOCK));
-    assertFalse(opens(Arrays.copyOf(sealed, sealed.length - 1), BLOCK));
-    assertFalse(opens(Arrays.copyOf(sealed, sealed.length + 1), BLOCK));
-    assertFalse(opens(Arrays.copyOf(sealed, SealedLayout.TAG_BYTES), BLOCK));
+    byte[] encrypted = encryptedFrame(frame);
+    assertTrue(opens(encrypted, BLOCK));
+    assertFalse(opens(Arrays.copyOf(encrypted, encrypted.length - 1), BLOCK));
+    assertFalse(opens(Arrays.copyOf(encrypted, encrypted.length + 1), BLOCK));
+    assertFalse(opens(Arrays.copyOf(encrypted, BlockLayout.TAG_BYTES), BLOCK));
     assertFalse(opens(new byte[0], BLOCK));
-    assertFalse(opens(sealed, frame.length), "as a block that was not compressed");
-    byte[] plain = new byte[100 + SealedLayout.TAG_BYTES];
-    cipher().seal(3, ByteBuffer.wrap(random(100)), plain, 0);
+    assertFalse(opens(encrypted, frame.length), "as a block that was not compressed");
+    byte[] plain = new byte[100 + BlockLayout.TAG_BYTES];
+    cipher().encrypt(3, ByteBuffer.wrap(random(100)), plain, 0);
     assertTrue(opens(plain, 100));
     assertFalse(opens(plain, 200), "as one that was");
   }
@@ -174,7 +176,7 @@ final class CompressedBlocksTest {
     for (byte[] frame :
         List.of(bomb, compressed(text(BLOCK + 1)), compressed(text(BLOCK - 1)), random(50))) {
       UnreadableBlockException e =
-          assertThrows(UnreadableBlockException.class, () -> opens(sealedFrame(frame), BLOCK));
+          assertThrows(UnreadableBlockException.class, () -> opens(encryptedFrame(frame), BLOCK));
       assertEquals(ErrorCode.CHECKSUM_MISMATCH, e.code());
     }
   }
@@ -183,11 +185,11 @@ final class CompressedBlocksTest {
   void p4FormatIsPinned() throws Exception {
     byte[] content = new byte[BLOCK];
     Arrays.fill(content, (byte) 'x');
-    PlainBlocks plain = new PlainBlocks(new ChunkCipher(KEY, CHUNK), new byte[BLOCK], 0);
+    PlaintextBlocks plain = new PlaintextBlocks(new ChunkCipher(KEY, CHUNK), new byte[BLOCK], 0);
     ByteBuffer kept = ByteBuffer.wrap(HexFormat.of().parseHex(KEPT));
     assertTrue(
         plain.add(3, kept, BLOCK),
-        () -> "now " + HexFormat.of().formatHex(sealedFrame(compressed(content))));
+        () -> "now " + HexFormat.of().formatHex(encryptedFrame(compressed(content))));
     assertArrayEquals(content, plain.bytes());
   }
 }

@@ -1,9 +1,9 @@
 package io.skerry.client.internal.storage;
 
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.internal.layout.ChunkMember;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkId;
 
@@ -12,28 +12,28 @@ final class DirectNodes implements AutoCloseable {
   static final int CHUNK = 1;
   static final int PG = 1;
 
-  private final PlayedCluster cluster = new PlayedCluster();
-  private final Channels channels = new Channels(cluster.config().tls());
-  private final StorageNodes nodes = new StorageNodes(channels, "a", "");
+  private final FakeCluster cluster = new FakeCluster();
+  private final ChannelPool channels = new ChannelPool(cluster.config().tls());
+  private final StorageNodeTracker nodes = new StorageNodeTracker(channels, "a", "");
 
   DirectNodes() throws Exception {}
 
-  StorageNodes nodes() {
+  StorageNodeTracker nodes() {
     return nodes;
   }
 
-  PlayedStorage storage(int node) {
+  FakeStorage storage(int node) {
     return cluster.storages().get(node - 1);
   }
 
-  ChunkMember member(int node, String site, boolean up) {
+  ChunkReplica member(int node, String site, boolean up) {
     CapabilityProof proof =
         CapabilityProof.newBuilder()
             .setChunk(ChunkId.newBuilder().setHigh(1).setLow(CHUNK))
             .setPg(PG)
             .build();
     String address = cluster.servers().get(node - 1).address();
-    return new ChunkMember(node, "s" + node, address, site, "r1", up, proof);
+    return new ChunkReplica(node, "s" + node, address, site, "r1", up, proof);
   }
 
   @Override

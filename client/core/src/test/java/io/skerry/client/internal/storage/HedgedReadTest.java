@@ -10,12 +10,12 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
-import io.skerry.client.fake.PlayedStorage.Trick;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Trick;
 import io.skerry.client.internal.layout.BlockRequest;
-import io.skerry.client.internal.layout.ChunkMember;
+import io.skerry.client.internal.layout.ChunkReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +35,11 @@ final class HedgedReadTest {
   void aSilentNodeIsNotWaitedFor() throws Exception {
     byte[] content = new byte[2_000_000];
     new Random(1).nextBytes(content);
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
         writer.write(content);
       }
-      for (PlayedStorage silent : cluster.storages()) {
+      for (FakeStorage silent : cluster.storages()) {
         silent.mood(Mood.SILENT);
         try (FileReader reader = cluster.skerry().files().open(PATH)) {
           assertArrayEquals(content, reader.stream().readAllBytes());
@@ -54,7 +54,7 @@ final class HedgedReadTest {
   @Timeout(60)
   void whenAllNodesAreSuspectSlowOnesAreWaitedFor() throws Exception {
     byte[] content = new byte[10_000];
-    try (PlayedCluster cluster = new PlayedCluster()) {
+    try (FakeCluster cluster = new FakeCluster()) {
       try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
         writer.write(content);
       }
@@ -72,7 +72,7 @@ final class HedgedReadTest {
   /// Two blocks on three nodes, of which only the first is at the client's site.
   private static BlockRequest nearestFirst(DirectNodes direct) {
     ByteString block = ByteString.copyFrom(new byte[100]);
-    List<ChunkMember> members = new ArrayList<>();
+    List<ChunkReplica> members = new ArrayList<>();
     for (int node = 1; node <= 3; node++) {
       direct.storage(node).keep(DirectNodes.CHUNK, List.of(block, block));
       members.add(direct.member(node, node == 1 ? "a" : "b", /* up= */ true));
@@ -80,8 +80,9 @@ final class HedgedReadTest {
     return new BlockRequest(members, 0, 2, block.size());
   }
 
-  private static void race(BlockRequest request, StorageNodes nodes) throws InterruptedException {
-    ReadRace race = ReadRace.start(request, nodes);
+  private static void race(BlockRequest request, StorageNodeTracker nodes)
+      throws InterruptedException {
+    HedgedRead race = HedgedRead.start(request, nodes);
     race.wonBy(race.next(System.nanoTime()).orElseThrow());
   }
 
@@ -108,7 +109,7 @@ final class HedgedReadTest {
   void aNodeThatSendsFramesOfOtherReadsDoesNotHang() throws Exception {
     try (DirectNodes direct = new DirectNodes()) {
       BlockRequest request = nearestFirst(direct);
-      ChunkMember member = request.members().get(0);
+      ChunkReplica member = request.members().get(0);
       ReadAttempt silent = new ReadAttempt(member, direct.nodes(), request, new Object());
       long since = System.nanoTime();
       await().until(() -> silent.hangs(since));
@@ -170,12 +171,12 @@ final class HedgedReadTest {
 
   @Test
   void oneAnswerInTwentyIsSlow() {
-    AnswerTimes times = new AnswerTimes(() -> 0);
+    LatencyTracker times = new LatencyTracker(() -> 0);
     Random random = new Random(7);
     int slow = 0;
     for (int i = 0; i < 30_000; i++) {
       long nanos = (long) (TimeUnit.MILLISECONDS.toNanos(60) * Math.exp(random.nextGaussian() / 2));
-      if (i >= 10_000 && nanos > times.patience()) {
+      if (i >= 10_000 && nanos > times.timeout()) {
         slow++;
       }
       times.answered(nanos);
@@ -186,7 +187,7 @@ final class HedgedReadTest {
   @Test
   void aNodeThatWasSlowIsTriedAgain() {
     AtomicLong now = new AtomicLong();
-    AnswerTimes times = new AnswerTimes(now::get);
+    LatencyTracker times = new LatencyTracker(now::get);
     times.unanswered(TimeUnit.MILLISECONDS.toNanos(500));
     assertFalse(times.level() == 0);
     now.addAndGet(TimeUnit.SECONDS.toNanos(11));

@@ -8,10 +8,10 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage.Mood;
-import io.skerry.client.internal.layout.ChunkMember;
-import io.skerry.client.internal.transport.Channels;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.CapabilityProof;
 import java.time.Duration;
 import java.util.List;
@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Timeout;
 /// Which member a client in rack r1 of site a asks first.
 @Timeout(60)
 final class ReadOrderTest {
-  private static final ChunkMember BESIDE = member(1, "a", "r1");
-  private static final ChunkMember ABOVE = member(2, "a", "r1");
-  private static final ChunkMember OTHER_RACK = member(3, "a", "r2");
-  private static final ChunkMember FAR = member(4, "b", "r1");
-  private static final ChunkMember FAR_TOO = member(5, "b", "r2");
+  private static final ChunkReplica BESIDE = member(1, "a", "r1");
+  private static final ChunkReplica ABOVE = member(2, "a", "r1");
+  private static final ChunkReplica OTHER_RACK = member(3, "a", "r2");
+  private static final ChunkReplica FAR = member(4, "b", "r1");
+  private static final ChunkReplica FAR_TOO = member(5, "b", "r2");
 
-  private final PlayedCluster cluster = new PlayedCluster();
-  private final Channels channels = new Channels(cluster.config().tls());
-  private final StorageNodes nodes = new StorageNodes(channels, "a", "r1");
+  private final FakeCluster cluster = new FakeCluster();
+  private final ChannelPool channels = new ChannelPool(cluster.config().tls());
+  private final StorageNodeTracker nodes = new StorageNodeTracker(channels, "a", "r1");
 
   ReadOrderTest() throws Exception {}
 
@@ -43,12 +43,12 @@ final class ReadOrderTest {
     cluster.close();
   }
 
-  private static ChunkMember member(int node, String site, String rack) {
+  private static ChunkReplica member(int node, String site, String rack) {
     CapabilityProof none = CapabilityProof.getDefaultInstance();
-    return new ChunkMember(node, "s" + node, "", site, rack, /* up= */ true, none);
+    return new ChunkReplica(node, "s" + node, "", site, rack, /* up= */ true, none);
   }
 
-  private Set<ChunkMember> firstOf(ChunkMember... members) {
+  private Set<ChunkReplica> firstOf(ChunkReplica... members) {
     return Stream.generate(() -> nodes.readOrder(List.of(members)).get(0))
         .limit(100)
         .collect(Collectors.toSet());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.crypto.ChunkCipher;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.SealedLayout;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -27,21 +27,22 @@ final class SealingTest {
     }
   }
 
-  private static byte[] seal(ChunkId chunk, int block, byte[] plain) {
-    byte[] sealed = new byte[plain.length + SealedLayout.TAG_BYTES];
-    new ChunkCipher(KEY, chunk).seal(block, ByteBuffer.wrap(plain), sealed, 0);
-    return sealed;
+  private static byte[] encrypt(ChunkId chunk, int block, byte[] plain) {
+    byte[] encrypted = new byte[plain.length + BlockLayout.TAG_BYTES];
+    new ChunkCipher(KEY, chunk).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
+    return encrypted;
   }
 
-  private static boolean opens(ChunkId chunk, int block, byte[] sealed) {
-    byte[] plain = new byte[sealed.length - SealedLayout.TAG_BYTES];
-    return new ChunkCipher(KEY, chunk).open(block, ByteBuffer.wrap(sealed), plain, 0);
+  private static boolean opens(ChunkId chunk, int block, byte[] encrypted) {
+    byte[] plain = new byte[encrypted.length - BlockLayout.TAG_BYTES];
+    return new ChunkCipher(KEY, chunk).open(block, ByteBuffer.wrap(encrypted), plain, 0);
   }
 
   @Test
   void p4FormatIsPinned() {
-    byte[] sealed = seal(CHUNK, 3, "skerry".getBytes(StandardCharsets.US_ASCII));
-    assertEquals("4421b538c2806655a2b2bcd3e46a34f9b1f2e434da33", HexFormat.of().formatHex(sealed));
+    byte[] encrypted = encrypt(CHUNK, 3, "skerry".getBytes(StandardCharsets.US_ASCII));
+    assertEquals(
+        "4421b538c2806655a2b2bcd3e46a34f9b1f2e434da33", HexFormat.of().formatHex(encrypted));
   }
 
   @Test
@@ -50,9 +51,9 @@ final class SealingTest {
     for (int length : new int[] {0, 1, 15, 16, 17, 4096, 65_535, 65_536}) {
       byte[] plain = new byte[length];
       random.nextBytes(plain);
-      byte[] sealed = seal(CHUNK, length, plain);
+      byte[] encrypted = encrypt(CHUNK, length, plain);
       byte[] back = new byte[length];
-      assertTrue(new ChunkCipher(KEY, CHUNK).open(length, ByteBuffer.wrap(sealed), back, 0));
+      assertTrue(new ChunkCipher(KEY, CHUNK).open(length, ByteBuffer.wrap(encrypted), back, 0));
       assertArrayEquals(plain, back);
     }
   }
@@ -60,17 +61,17 @@ final class SealingTest {
   @Test
   void p4NoPlaintextIsLeft() {
     byte[] plain = "0123456789abcdef".repeat(64).getBytes(StandardCharsets.US_ASCII);
-    String sealed = new String(seal(CHUNK, 0, plain), StandardCharsets.ISO_8859_1);
-    assertFalse(sealed.contains("0123"));
+    String encrypted = new String(encrypt(CHUNK, 0, plain), StandardCharsets.ISO_8859_1);
+    assertFalse(encrypted.contains("0123"));
   }
 
   @Test
   void p4AnyChangedBitIsDetected() {
-    byte[] sealed = seal(CHUNK, 1, new byte[100]);
-    IntStream.range(0, sealed.length * 8)
+    byte[] encrypted = encrypt(CHUNK, 1, new byte[100]);
+    IntStream.range(0, encrypted.length * 8)
         .forEach(
             bit -> {
-              byte[] changed = sealed.clone();
+              byte[] changed = encrypted.clone();
               changed[bit / 8] ^= (byte) (1 << bit % 8);
               assertFalse(opens(CHUNK, 1, changed), "bit " + bit);
             });
@@ -78,7 +79,7 @@ final class SealingTest {
 
   @Test
   void p4BlocksCannotBeSwapped() {
-    byte[] first = seal(CHUNK, 0, new byte[4096]);
+    byte[] first = encrypt(CHUNK, 0, new byte[4096]);
     assertTrue(opens(CHUNK, 0, first));
     assertFalse(opens(CHUNK, 1, first));
     assertFalse(opens(new ChunkId(CHUNK.high(), 43), 0, first));
@@ -88,8 +89,8 @@ final class SealingTest {
   @Test
   void p4EqualBlocksLookDifferent() {
     byte[] plain = new byte[4096];
-    assertFalse(Arrays.equals(seal(CHUNK, 0, plain), seal(CHUNK, 1, plain)));
+    assertFalse(Arrays.equals(encrypt(CHUNK, 0, plain), encrypt(CHUNK, 1, plain)));
     assertFalse(
-        Arrays.equals(seal(CHUNK, 0, plain), seal(new ChunkId(CHUNK.high(), 43), 0, plain)));
+        Arrays.equals(encrypt(CHUNK, 0, plain), encrypt(new ChunkId(CHUNK.high(), 43), 0, plain)));
   }
 }

@@ -10,8 +10,8 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.CommitFileRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class ManyWritersTest {
   private static final String PATH = "/demo/file";
   private static final int CHUNK = 1 << 20;
 
-  private final PlayedCluster cluster = new PlayedCluster();
+  private final FakeCluster cluster = new FakeCluster();
   private final byte[] content = new byte[CHUNK];
 
   ManyWritersTest() throws Exception {

@@ -10,7 +10,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
+import io.skerry.client.fake.FakeCluster;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class P3AppearingFileTest {
   private static final String PATH = "/demo/file";
 
-  private PlayedCluster cluster;
+  private FakeCluster cluster;
 
   @SuppressWarnings("NullAway.Init")
   P3AppearingFileTest() {}
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new PlayedCluster();
+    cluster = new FakeCluster();
   }
 
   @AfterEach

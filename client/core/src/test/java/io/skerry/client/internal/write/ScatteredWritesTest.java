@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.PlayedCluster;
-import io.skerry.client.fake.PlayedStorage;
-import io.skerry.client.fake.PlayedStorage.Mood;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeStorage;
+import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.NewChunk;
@@ -28,7 +28,7 @@ final class ScatteredWritesTest {
   private static final String PATH = "/demo/file";
   private static final int PAGE = 8_192;
 
-  private final PlayedCluster cluster = new PlayedCluster();
+  private final FakeCluster cluster = new FakeCluster();
   private final Random random = new Random(3);
   private byte[] expected = new byte[0];
 
@@ -96,7 +96,7 @@ final class ScatteredWritesTest {
 
   @Test
   void p1AChunkThatIsStoredAgainKeepsItsJumps() throws Exception {
-    List<PlayedStorage> failing = cluster.storages().subList(0, 2);
+    List<FakeStorage> failing = cluster.storages().subList(0, 2);
     failing.forEach(node -> node.mood(Mood.FAILING));
     try (FileEditor editor = edit()) {
       for (int page = 0; page < 33; page++) {

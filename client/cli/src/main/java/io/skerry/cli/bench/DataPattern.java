@@ -1,0 +1,64 @@
+package io.skerry.cli.bench;
+
+import io.skerry.cli.shell.CommandException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+
+/// Content that says where it belongs: every 4 KiB begin with their number.
+final class DataPattern {
+  static final int STEP = 4096;
+
+  private static final List<String> WORDS =
+      List.of(
+          ("the of and to in is that it was for on are as with they be at one have this from or had"
+               + " by but some what there we can out other were all your when up use word how said"
+               + " an each she which do their time if will way about many then them would write"
+               + " like so these her long make thing see him two has look more day could go come")
+              .split(" "));
+
+  private DataPattern() {}
+
+  /// Bytes that do not compress.
+  static byte[] block(long seed, int length) {
+    byte[] bytes = new byte[length];
+    new Random(seed).nextBytes(bytes);
+    return bytes;
+  }
+
+  /// Lines as of a log, a third of them numbers that do not repeat: they shrink about as text does.
+  static byte[] text(long seed, int length) {
+    Random random = new Random(seed);
+    StringBuilder text = new StringBuilder();
+    while (text.length() < length) {
+      text.append(WORDS.get(random.nextInt(WORDS.size()))).append(' ');
+      if (random.nextInt(4) == 0) {
+        text.append(random.nextInt(1 << 20)).append('\n');
+      }
+    }
+    return text.substring(0, length).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /// The lowest byte of a number comes first: a last piece may have room for no more.
+  static void stamp(byte[] bytes, int length, long first) {
+    for (int at = 0; at < length; at += STEP) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
+        bytes[at + i] = digit(first + at / STEP, i);
+      }
+    }
+  }
+
+  static void check(byte[] bytes, int length, long first) {
+    for (int at = 0; at < length; at += STEP) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
+        if (bytes[at + i] != digit(first + at / STEP, i)) {
+          throw CommandException.of("wrong content at 4 KiB piece " + (first + at / STEP));
+        }
+      }
+    }
+  }
+
+  private static byte digit(long number, int place) {
+    return (byte) (number >>> (place * Byte.SIZE));
+  }
+}

@@ -1,0 +1,40 @@
+package io.skerry.cli.bench;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// Until it is closed, a signal that ends the process interrupts the thread that made it, and
+/// leaves it some time to clean up.
+final class InterruptOnSignal {
+  private static final long TIMEOUT_SECONDS = 10;
+
+  private final Thread working = Thread.currentThread();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread hook = new Thread(this::interrupt, "end-bench");
+
+  private InterruptOnSignal() {}
+
+  static InterruptOnSignal open() {
+    InterruptOnSignal end = new InterruptOnSignal();
+    Runtime.getRuntime().addShutdownHook(end.hook);
+    return end;
+  }
+
+  private void interrupt() {
+    working.interrupt();
+    try {
+      closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void close() {
+    closed.countDown();
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The process is ending.
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.skerry.cli.bench;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileSystem;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/// What one huge directory costs: its own user, others while it is listed or emptied, and whoever
+/// lists the few names that are left among the deleted ones.
+record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
+  private static final int THREADS = 250;
+
+  /// Fewer than a server keeps as a page, which would hide what the deleted names cost.
+  private static final int KEPT = 50;
+
+  private static final double MAX_SECONDS = 24 * 3_600;
+
+  LargeDirectoryBenchmark {
+    if (count < THREADS || count % THREADS != 0) {
+      throw CommandException.usage("--large must be a multiple of " + THREADS);
+    }
+  }
+
+  /// A change of one path.
+  @FunctionalInterface
+  private interface Change {
+    void of(String path) throws IOException;
+  }
+
+  @Override
+  public void run(BenchRun run) throws IOException, InterruptedException {
+    FileSystem files = run.files();
+    Change create = path -> files.create(path, CreateOptions.defaults()).close();
+    for (String dir : List.of("large", "fresh")) {
+      files.makeDirectory(run.at(dir), 0755);
+      for (int i = 0; i < KEPT; i++) {
+        create.of(run.at(dir + "/" + i + "-kept"));
+      }
+    }
+    Phase.Limits all = new Phase.Limits(THREADS, MAX_SECONDS, count / THREADS);
+    Phase.Limits once = new Phase.Limits(1, MAX_SECONDS, 1);
+    Phase.Limits timed = new Phase.Limits(1, run.options().seconds(), Integer.MAX_VALUE);
+    run.phase("large_create", all, 0, each(run.at("large/"), create));
+    run.phase("others_alone", timed, 0, each(run.at("alone"), create));
+    Phase.Operation listAll = listing(run, "large", count + KEPT);
+    run.phase("large_list", once, 0, listAll);
+    beside(run, "others_beside", () -> listAll.run(0, 0));
+    run.phase(
+        "large_rename",
+        once,
+        0,
+        (t, i) -> {
+          files.rename(run.at("large"), run.at("moved"), false);
+          return true;
+        });
+    empty(run);
+    run.phase("emptied_first", once, 0, listing(run, "moved", KEPT));
+    for (int round = 0; round < 3; round++) {
+      run.phase("emptied_list", timed, 0, listing(run, "moved", KEPT));
+      run.phase("fresh_list", timed, 0, listing(run, "fresh", KEPT));
+    }
+  }
+
+  /// One half is deleted beside another caller, the rest alone.
+  private void empty(BenchRun run) throws IOException, InterruptedException {
+    int all = count / THREADS;
+    int half = (all + 1) / 2;
+    Phase.Limits limits = new Phase.Limits(THREADS, MAX_SECONDS, half);
+    Phase.Operation delete = each(run.at("moved/"), run.files()::delete);
+    beside(
+        run,
+        "others_deleting",
+        () -> {
+          Phase.Measured deleted = new Phase("large_delete", limits, delete).run();
+          if (deleted.errors() > 0) {
+            throw CommandException.of(deleted.errors() + " errors: " + deleted.failure());
+          }
+          return deleted;
+        });
+    run.phase("large_delete", limits, 0, (t, i) -> half + i < all && delete.run(t, half + i));
+  }
+
+  /// Measures one thread that makes files as long as some work lasts.
+  private static void beside(BenchRun run, String phase, Callable<?> work)
+      throws IOException, InterruptedException {
+    FutureTask<?> task = new FutureTask<>(work);
+    Thread.ofPlatform().daemon().start(task);
+    Phase.Operation other =
+        each(run.at(phase), path -> run.files().create(path, CreateOptions.defaults()).close());
+    run.phase(
+        phase,
+        new Phase.Limits(1, MAX_SECONDS, Integer.MAX_VALUE),
+        0,
+        (t, i) -> !task.isDone() && other.run(t, i));
+    if (task.state() == Future.State.FAILED) {
+      throw CommandException.of(phase + ": " + task.exceptionNow().getMessage());
+    }
+  }
+
+  private static Phase.Operation each(String prefix, Change change) {
+    return (thread, number) -> {
+      change.of(prefix + thread + "-" + number);
+      return true;
+    };
+  }
+
+  private static Phase.Operation listing(BenchRun run, String dir, int expected) {
+    return (thread, number) -> {
+      int found = BenchMeta.count(run.files().list(run.at(dir)).iterator());
+      if (found != expected) {
+        throw CommandException.of("listed " + found + " of " + expected);
+      }
+      return true;
+    };
+  }
+}

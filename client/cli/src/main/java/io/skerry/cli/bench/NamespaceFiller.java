@@ -1,0 +1,57 @@
+package io.skerry.cli.bench;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileSystem;
+import java.io.IOException;
+
+/// Makes a namespace large for measurements that follow: a folder of a thousand files is cloned
+/// again and again, a commit each. They are left in `fill/0`, `fill/1`, ..., a million in each.
+record NamespaceFiller(int count) implements BenchRun.Phases {
+  private static final int THOUSAND = 1_000;
+  private static final int CREATING_THREADS = 20;
+
+  /// One clone is executed while the last is replicated.
+  private static final int CLONING_THREADS = 2;
+
+  private static final double MAX_SECONDS = 7 * 24 * 3_600;
+
+  NamespaceFiller {
+    if (count < THOUSAND || count % THOUSAND != 0) {
+      throw CommandException.usage("--fill must be a multiple of " + THOUSAND);
+    }
+  }
+
+  @Override
+  public void run(BenchRun run) throws IOException, InterruptedException {
+    FileSystem files = run.files();
+    String target = run.options().path().child("fill").path();
+    int dirs = count / THOUSAND;
+    files.makeDirectory(target, 0755);
+    for (int million = 0; million * THOUSAND < dirs; million++) {
+      files.makeDirectory(target + "/" + million, 0755);
+    }
+    String original = run.at("original");
+    files.makeDirectory(original, 0755);
+    run.phase(
+        "fill_prepare",
+        new Phase.Limits(CREATING_THREADS, MAX_SECONDS, THOUSAND / CREATING_THREADS),
+        0,
+        (t, i) -> {
+          files.create(original + "/file-" + t + "-" + i, CreateOptions.defaults()).close();
+          return true;
+        });
+    run.phase(
+        "fill_1000",
+        new Phase.Limits(CLONING_THREADS, MAX_SECONDS, dirs),
+        0,
+        (t, i) -> {
+          int dir = i * CLONING_THREADS + t;
+          if (dir < dirs) {
+            String clone = target + "/" + dir / THOUSAND + "/" + dir % THOUSAND;
+            files.cloneTree(original, clone, /* keepTimes= */ false);
+          }
+          return dir < dirs;
+        });
+  }
+}

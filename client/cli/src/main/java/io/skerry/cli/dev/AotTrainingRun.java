@@ -1,0 +1,71 @@
+package io.skerry.cli.dev;
+
+import io.skerry.cli.shell.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Typical commands, one after the other in one process, and then a load: what they ask of the
+/// servers is what those learn for their start-up caches.
+final class AotTrainingRun {
+  private static final int ROUNDS = 2;
+  private static final int FILES = 40;
+  private static final int SMALL_BYTES = 3_000;
+  private static final int LARGE_BYTES = 8 << 20;
+  private static final int LISTINGS = 10;
+
+  private final WarmCommand.Inside inside;
+  private final Path dir;
+  private int exitCode = ExitCode.DONE;
+
+  AotTrainingRun(WarmCommand.Inside inside, Path dir) {
+    this.inside = inside;
+    this.dir = dir;
+  }
+
+  /// Answers whether all of them worked.
+  int run() throws IOException {
+    Path tree = dir.resolve("tree");
+    Files.createDirectories(tree);
+    for (int i = 0; i < FILES; i++) {
+      Files.write(tree.resolve("small-" + i), new byte[SMALL_BYTES]);
+    }
+    Files.write(tree.resolve("large"), new byte[LARGE_BYTES]);
+    for (int round = 0; round < ROUNDS; round++) {
+      String target = "/demo/practice-" + round;
+      Path copy = dir.resolve("copy-" + round);
+      command("put", "-r", tree.toString(), target);
+      command("get", "-r", "--json", target, copy.toString());
+      command("checksum", target + "/large");
+      command("mv", target + "/large", target + "/larger");
+    }
+    for (int i = 0; i < LISTINGS; i++) {
+      command("ls", "-l", "/demo/practice-0");
+      command("ls", "/demo");
+      command("stat", "/demo");
+    }
+    command("df");
+    command("du", "-s", "/demo");
+    command("health", "--as", "admin");
+    for (int round = 0; round < ROUNDS; round++) {
+      command("rm", "-r", "/demo/practice-" + round);
+    }
+    work();
+    return exitCode;
+  }
+
+  /// A load, so that all that is hot in one reaches the optimising compiler: Java notes which code
+  /// that was, and how it was used.
+  private void work() {
+    command("bench meta --threads 8 --seconds 1 --warm-up 0 --list 300".split(" "));
+    command("bench small --threads 8 --seconds 2 --warm-up 0".split(" "));
+    command("bench io --threads 2 --size 64 --warm-up 0".split(" "));
+  }
+
+  private void command(String... words) {
+    int code = inside.run(words);
+    if (code != ExitCode.DONE) {
+      exitCode = code;
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.skerry.cli.mount;
+
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.fuse.MountOptions;
+import io.skerry.fuse.linux.MountFlag;
+import io.skerry.fuse.linux.MountPoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What the words of a mount command mean.
+final class MountArguments {
+  /// A number alone is one of seconds, as for other file systems.
+  private static final Pattern TIME = Pattern.compile("(\\d*\\.?\\d+)(ms|s|m|h|)");
+
+  private static final Duration MAX_TIME = Duration.ofHours(1);
+
+  private MountArguments() {}
+
+  static MountOptions parse(String path, List<String> words) {
+    MountOptions options = MountOptions.of(path);
+    for (String word : words) {
+      int equals = word.indexOf('=');
+      String name = equals < 0 ? word : word.substring(0, equals);
+      String value = equals < 0 ? "" : word.substring(equals + 1);
+      options =
+          switch (name) {
+            case "rw" -> options;
+            case "ro" -> options.with(MountFlag.READ_ONLY);
+            case "noexec" -> options.with(MountFlag.NO_EXEC);
+            case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
+            case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
+            case "nolookahead" -> options.withoutLookahead();
+            case "staleness" -> stale(options, time(word, value));
+            case "commit" -> options.withCommit(time(word, value));
+            case "threads" -> threads(options, word, value);
+            case "metadata_cache" -> options.withMetadataCacheBytes(mebibytes(word, value));
+            case "content_cache" -> options.withContentCacheBytes(contents(word, value));
+            default -> throw CommandException.usage("unknown mount option \"" + word + '"');
+          };
+    }
+    return options;
+  }
+
+  private static MountOptions with(MountOptions options, MountFlag flag) {
+    try {
+      return options.with(flag);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static MountOptions stale(MountOptions options, Duration staleness) {
+    try {
+      return options.withStaleness(staleness);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Duration time(String word, String value) {
+    Matcher parts = TIME.matcher(value);
+    if (parts.matches()) {
+      double millis =
+          Double.parseDouble(parts.group(1))
+              * switch (parts.group(2)) {
+                case "ms" -> 1;
+                case "m" -> 60_000;
+                case "h" -> 3_600_000;
+                default -> 1_000;
+              };
+      if (millis <= MAX_TIME.toMillis()) {
+        return Duration.ofMillis(Math.round(millis));
+      }
+    }
+    throw CommandException.usage(word + ": give a time of an hour at most, like 500ms, 5s or 2m");
+  }
+
+  private static MountOptions threads(MountOptions options, String word, String value) {
+    try {
+      return options.withThreads(Integer.parseInt(value));
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(word + ": give a number from 1 to 256");
+    }
+  }
+
+  private static long mebibytes(String word, String value) {
+    if (!value.matches("[0-9]{1,5}")) {
+      throw CommandException.usage(word + ": give mebibytes from 0 to 99999");
+    }
+    return Long.parseLong(value) << 20;
+  }
+
+  private static long contents(String word, String value) {
+    if (!value.matches("[0-9]{2,9}") || Long.parseLong(value) < 64) {
+      throw CommandException.usage(word + ": give mebibytes, 64 at least");
+    }
+    return Long.parseLong(value) << 20;
+  }
+
+  /// The folder without links on the way to it, as the table of mounts has it.
+  static Path dir(CommandContext shell, String typed) throws IOException {
+    Path absolute = shell.local(typed);
+    Path parent = absolute.getParent();
+    if (parent == null || absolute.getFileName() == null) {
+      throw CommandException.usage(typed + ": cannot be mounted over");
+    }
+    Path dir = parent.toRealPath().resolve(absolute.getFileName());
+    // A mount is not looked at: it may never answer.
+    boolean link = !new MountPoint(dir).mounted() && Files.isSymbolicLink(dir);
+    return link ? dir.toRealPath() : dir;
+  }
+
+  /// Where the process in the background logs.
+  static Path log(CommandContext shell, String typed) {
+    if (!typed.isEmpty()) {
+      return shell.local(typed);
+    }
+    Path state =
+        shell
+            .variable("XDG_STATE_HOME")
+            .map(Path::of)
+            .orElseGet(() -> shell.home().resolve(".local/state"));
+    return state.resolve("skerry").resolve("mount.log");
+  }
+}

@@ -1,0 +1,133 @@
+package io.skerry.cli.setup;
+
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.config.ClientConfigFile;
+import io.skerry.client.config.Yaml;
+import io.skerry.localcluster.NodeFiles;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+
+/// The first metadata servers of a cluster, new or restored, and where their folders are written.
+final class InitialServers {
+  private static final Pattern SERVER =
+      Pattern.compile("([a-z0-9-]+)=([^:@\\[]+|\\[[^@\\]]+])(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
+  private static final int PORT = 9400;
+  static final int MAX_PORT = 65_533;
+
+  @Option(
+      names = "--metadata",
+      paramLabel = "NAME=HOST[:PORT][@SITE]",
+      required = true,
+      description =
+          "A metadata server (3 or 5 of them survive the loss of 1 or 2); PORT (default: 9400) is"
+              + " for gRPC, PORT+1 for joining, PORT+2 for monitoring on the loopback address.")
+  private List<String> metadata = List.of();
+
+  @Option(names = "--dir", paramLabel = "DIR", description = "Where to write (default: skerry).")
+  private String directory = "skerry";
+
+  /// The folder of all of them.
+  Path dir(CommandContext shell) {
+    return shell.local(directory);
+  }
+
+  /// Where the cluster's master key is, or will be, beside them.
+  Path masterKey(CommandContext shell) {
+    return dir(shell).resolve("keys").resolve("master.key");
+  }
+
+  /// Puts a given master key file where the cluster's is to be.
+  void takeMasterKey(CommandContext shell, Path given) throws IOException {
+    if (!Files.isReadable(given) || Files.isDirectory(given)) {
+      throw CommandException.of(given + ": no such file, or it cannot be read");
+    }
+    Path key = masterKey(shell);
+    if (Files.exists(key) && Files.mismatch(key, given) >= 0) {
+      throw CommandException.of(key + ": another key is there already; choose another --dir");
+    }
+    if (!Files.exists(key)) {
+      NodeFiles.createPrivateDir(dir(shell));
+      NodeFiles.createPrivateDir(dir(shell).resolve("keys"));
+      NodeFiles.writePrivate(key, Files.readString(given));
+    }
+  }
+
+  /// Has the servers' folders written, and remembers the administrator's identity.
+  ///
+  /// @param values of the specification, besides the servers and the administrator
+  /// @param seconds that it may take
+  /// @return the name of the cluster
+  String write(CommandContext shell, Map<String, Object> values, int seconds) throws IOException {
+    Path dir = dir(shell);
+    Path admin = dir.resolve("admin");
+    List<Object> servers = new ArrayList<>();
+    List<String> addresses = new ArrayList<>();
+    for (String text : metadata) {
+      servers.add(server(text, dir, addresses));
+    }
+    values.put("metadata", servers);
+    values.put("admin", Json.object("name", "admin", "directory", admin.toString()));
+    NodeFiles.createPrivateDir(dir);
+    NodeFiles.createPrivateDir(dir.resolve("keys"));
+    Path spec = dir.resolve("init.yaml");
+    Files.writeString(spec, Yaml.text(values));
+    String cluster = InitRun.run(shell, spec, seconds);
+    JoinedFiles.register(shell, new JoinedFiles.Entry(cluster, addresses, "admin", admin));
+    return cluster;
+  }
+
+  private Object server(String text, Path dir, List<String> addresses) {
+    Matcher matcher = SERVER.matcher(text);
+    if (!matcher.matches()) {
+      throw CommandException.usage(
+          "--metadata " + text + ": expected NAME=HOST[:PORT][@SITE], an IPv6 address in brackets");
+    }
+    int port = matcher.group(3) == null ? PORT : Integer.parseInt(matcher.group(3));
+    if (port < 1 || port > MAX_PORT) {
+      throw CommandException.usage(
+          "--metadata " + text + ": the port must be between 1 and " + MAX_PORT);
+    }
+    String host = HostPort.bare(matcher.group(2));
+    addresses.add(new HostPort(host, port).toString());
+    return Json.object(
+        "node",
+        matcher.group(1),
+        "site",
+        matcher.group(4) == null ? "a" : matcher.group(4),
+        "rack",
+        "r" + addresses.size(),
+        "host",
+        host,
+        "port",
+        port,
+        "joinPort",
+        port + 1,
+        "statusPort",
+        port + 2,
+        "directory",
+        dir.resolve(matcher.group(1)).toString());
+  }
+
+  /// Says how the servers are started.
+  void report(CommandContext shell) {
+    Terminal terminal = shell.terminal();
+    terminal.line("identity admin added to " + ClientConfigFile.of(shell.surroundings()).path());
+    terminal.line("next, on each metadata server: skerry server metadata --config FILE, where");
+    for (String text : metadata) {
+      String node = text.substring(0, text.indexOf('='));
+      Path file = dir(shell).resolve(node).resolve("conf/metadata.yaml");
+      terminal.line("  " + node + ": " + file);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.skerry.cli.setup;
+
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.localcluster.ServerRole;
+import java.io.IOException;
+import java.util.List;
+
+/// Has the program of the metadata server do something that needs its code, but no server.
+final class MetadataTool {
+  private static final String REFUSAL = "skerry metadata: ";
+  private static final String LOG_LINE = "{\"timestamp\":";
+
+  private MetadataTool() {}
+
+  /// Passes on what it says, without its log.
+  ///
+  /// @throws Failure if it refuses
+  static void run(CommandContext shell, List<String> arguments) throws IOException {
+    List<String> command = ServerJvm.command(shell, ServerRole.METADATA, arguments);
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String reason = arguments.getFirst() + " has failed";
+    try (var lines = process.inputReader()) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith(REFUSAL)) {
+          reason = line.substring(REFUSAL.length());
+        } else if (!line.startsWith(LOG_LINE)) {
+          shell.terminal().line(line);
+        }
+      }
+      if (process.waitFor() != 0) {
+        throw CommandException.of(reason);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw CommandException.of("interrupted");
+    } finally {
+      process.destroy();
+    }
+  }
+}

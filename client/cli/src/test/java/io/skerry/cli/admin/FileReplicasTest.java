@@ -1,0 +1,40 @@
+package io.skerry.cli.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.ContentLocation;
+import io.skerry.client.admin.ClusterDescription;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FileReplicasTest {
+  private static ClusterDescription.Node node(String name, String state) {
+    return new ClusterDescription.Node(
+        1, name, "storage", "a", "r1", "", state, 0, 0, Duration.ZERO, "");
+  }
+
+  private static ContentLocation piece(long length, String... nodes) {
+    List<ContentLocation.Holder> holders =
+        Stream.of(nodes).map(name -> new ContentLocation.Holder(name, "", "a")).toList();
+    return new ContentLocation(0, length, holders, /* hole= */ false);
+  }
+
+  @Test
+  void bytesCountOfWhichEveryCopyIsDown() {
+    assertEquals(
+        new FileReplicas(Set.of("s1", "s2"), 100),
+        FileReplicas.of(
+            List.of(piece(1), piece(10, "s1", "s3"), piece(100, "s1", "s2")),
+            List.of(node("s1", "down"), node("s2", "down"), node("s3", "up"))));
+  }
+
+  @Test
+  void aNodeThatIsUpIsNoPromiseOfACopy() {
+    String words = new FileReplicas(Set.of("s1"), 0).words().orElseThrow();
+    assertTrue(words.endsWith("may be unreadable: skerry fsck --contents"), words);
+  }
+}

@@ -1,0 +1,35 @@
+package io.skerry.cli.mount;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.fuse.MountOptions;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MountArgumentsTest {
+  @ParameterizedTest
+  @CsvSource({"0,0", "5,5000", "0.5,500", "500ms,500", "1.5s,1500", "2m,120000", "1h,3600000"})
+  void timesHaveAUnitOrAreSeconds(String time, long millis) {
+    MountOptions options =
+        MountArguments.parse("/demo", List.of("staleness=" + time, "commit=" + time));
+
+    assertEquals(millis, options.staleness().toMillis());
+    assertEquals(millis, options.commit().toMillis());
+  }
+
+  /// Java takes "1d" for the number 1, and rounds "NaN" to 0.
+  @ParameterizedTest
+  @ValueSource(strings = {"", "s", "-1", "1d", "NaN", "3601", "61m", "5 s"})
+  void otherTimesAreRefused(String time) {
+    String word = "commit=" + time;
+    CommandException refused =
+        assertThrows(CommandException.class, () -> MountArguments.parse("/demo", List.of(word)));
+
+    assertTrue(String.valueOf(refused.getMessage()).startsWith(word + ": give a time"));
+  }
+}

@@ -1,0 +1,161 @@
+package io.skerry.client.config;
+
+import io.skerry.proto.types.Units;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The user's configuration file: clusters by profile name and the identities at each.
+///
+/// An identity is listed as `NAME`, or as `NAME@PROFILE` when the same name is used at several
+/// clusters; its field `cluster` says which profile it belongs to.
+public record ClientConfigFile(Path path, Optional<Yaml> content) {
+  /// Beside the hints.
+  static final String CONTENT_DIR = "content";
+
+  /// The file that this environment selects; it need not exist.
+  public static ClientConfigFile of(ProcessEnvironment environment) {
+    Path path =
+        environment
+            .variable("SKERRY_CONFIG")
+            .map(environment::local)
+            .orElseGet(() -> environment.home().resolve(".config/skerry/config.yaml"));
+    if (!Files.exists(path)) {
+      return new ClientConfigFile(path, Optional.empty());
+    }
+    Yaml yaml = Yaml.read(path).onlyKeys(ClientKey.Section.TOP.keys());
+    return new ClientConfigFile(path, Optional.of(yaml));
+  }
+
+  /// The profile that is used when none is named.
+  public Optional<String> defaultProfile() {
+    return content
+        .flatMap(yaml -> yaml.text("default"))
+        .or(() -> names().size() == 1 ? names().stream().findFirst() : Optional.empty());
+  }
+
+  /// All profile names.
+  public List<String> names() {
+    return content
+        .map(yaml -> List.copyOf(yaml.section("clusters").values().keySet()))
+        .orElse(List.of());
+  }
+
+  /// The profile of this name, if the file has it.
+  public Optional<Profile> profile(String name, Path hints) {
+    return content
+        .filter(yaml -> yaml.section("clusters").values().containsKey(name))
+        .map(yaml -> profile(yaml, name, hints));
+  }
+
+  private Profile profile(Yaml yaml, String name, Path hints) {
+    Yaml cluster =
+        yaml.section("clusters").section(name).onlyKeys(ClientKey.Section.CLUSTER.keys());
+    List<String> servers = cluster.texts("servers");
+    if (servers.isEmpty()) {
+      throw new ConfigurationException(cluster.where() + ": \"servers\" is missing");
+    }
+    return new Profile(
+        name,
+        servers,
+        cluster.text("site"),
+        cluster.text("identity"),
+        identities(yaml, name),
+        metadata(cluster),
+        ClientKey.BLOCK_CACHE_SIZE.read(cluster, Units::parseSize),
+        content(cluster, hints.resolveSibling(CONTENT_DIR)),
+        Optional.of(hints));
+  }
+
+  /// @param usual the directory if none is named
+  private Optional<ContentCache> content(Yaml cluster, Path usual) {
+    Optional<Path> directory = cluster.text(ClientKey.CONTENT_CACHE_DIR.key).map(dir()::resolve);
+    long bytes = ClientKey.CONTENT_CACHE_SIZE.read(cluster, Units::parseSize);
+    if (bytes == 0 && directory.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new ContentCache(directory.orElse(usual), bytes));
+    } catch (IllegalArgumentException e) {
+      throw ClientKey.CONTENT_CACHE_SIZE.invalid(cluster, "must be at least 64MiB");
+    }
+  }
+
+  private static Profile.KeptMetadata metadata(Yaml cluster) {
+    long bytes = ClientKey.METADATA_CACHE_SIZE.read(cluster, Units::parseSize);
+    Duration staleness = ClientKey.METADATA_MAX_STALENESS.read(cluster, Units::parseDuration);
+    if (staleness.compareTo(ClientConfig.MAX_METADATA_STALENESS) > 0) {
+      throw ClientKey.METADATA_MAX_STALENESS.invalid(
+          cluster, "must be at most " + Units.formatDuration(ClientConfig.MAX_METADATA_STALENESS));
+    }
+    boolean followers = cluster.flag(ClientKey.FOLLOWER_READS.key);
+    if ((followers || !staleness.isZero()) && bytes == 0) {
+      ClientKey key = followers ? ClientKey.FOLLOWER_READS : ClientKey.METADATA_MAX_STALENESS;
+      throw key.invalid(cluster, "requires " + ClientKey.METADATA_CACHE_SIZE.key);
+    }
+    return new Profile.KeptMetadata(bytes, staleness, followers);
+  }
+
+  /// The identities that may be used at this profile, by their plain names.
+  public SortedMap<String, Identity> identities(Yaml yaml, String profile) {
+    Yaml section = yaml.section("identities");
+    SortedMap<String, Identity> usable = new TreeMap<>();
+    Profile.identities(section, dir())
+        .forEach(
+            (name, identity) -> {
+              Optional<String> cluster = section.section(name).text("cluster");
+              if (cluster.isEmpty() || cluster.get().equals(profile)) {
+                usable.put(name.replaceFirst("@.*$", ""), identity);
+              }
+            });
+    return usable;
+  }
+
+  /// Every identity of the file, for clusters that are named by address only.
+  public Map<String, Identity> allIdentities() {
+    return content
+        .map(yaml -> Profile.identities(yaml.section("identities"), dir()))
+        .orElseGet(TreeMap::new);
+  }
+
+  /// The file's text with one more cluster and identity; what was there stays, but for comments and
+  /// that cluster's servers.
+  public String with(String profile, List<String> servers, String identity, Path files) {
+    Map<String, Object> values = new TreeMap<>(content.map(Yaml::values).orElse(Map.of()));
+    Map<String, Object> clusters = copy("clusters");
+    Map<String, Object> cluster = new TreeMap<>();
+    content.ifPresent(yaml -> cluster.putAll(yaml.section("clusters").section(profile).values()));
+    cluster.put("servers", new ArrayList<>(servers)); // a restored cluster keeps its name
+    cluster.putIfAbsent("identity", identity);
+    clusters.put(profile, cluster);
+    Map<String, Object> identities = copy("identities");
+    String key = identities.containsKey(identity) ? identity + '@' + profile : identity;
+    identities.put(
+        key,
+        new TreeMap<>(
+            Map.of(
+                "cluster", profile,
+                "certificate", files.resolve("certificate.pem").toString(),
+                "key", files.resolve("key.pem").toString(),
+                "ca", files.resolve("authority.pem").toString())));
+    values.putIfAbsent("default", profile);
+    values.put("clusters", clusters);
+    values.put("identities", identities);
+    return Yaml.text(values);
+  }
+
+  private Map<String, Object> copy(String section) {
+    return new TreeMap<>(content.map(yaml -> yaml.section(section).values()).orElse(Map.of()));
+  }
+
+  private Path dir() {
+    Path parent = path.toAbsolutePath().getParent();
+    return parent == null ? Path.of("/") : parent;
+  }
+}

@@ -1,0 +1,165 @@
+package io.skerry.client.internal.admin;
+
+import io.skerry.client.admin.AccessTokenStatus;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.ClusterDescription.MetadataGroup;
+import io.skerry.client.admin.ClusterDescription.Node;
+import io.skerry.client.admin.ClusterDescription.PlacementGroup;
+import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.HealthReport.Problem;
+import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.UpgradeStatus;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.proto.rpc.AccessTokenInfo;
+import io.skerry.proto.rpc.CodingInfo;
+import io.skerry.proto.rpc.DescribeClusterReply;
+import io.skerry.proto.rpc.GroupInfo;
+import io.skerry.proto.rpc.HealthReply;
+import io.skerry.proto.rpc.NamespaceInfo;
+import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.rpc.RoleGrant;
+import io.skerry.proto.rpc.UpgradeReply;
+import io.skerry.proto.rpc.UserInfo;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.TokenScope;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Answers of the cluster service as the records that users see.
+final class ClusterMapper {
+  private ClusterMapper() {}
+
+  static ClusterDescription description(DescribeClusterReply reply) {
+    return new ClusterDescription(
+        reply.getCluster(),
+        reply.getIncarnation(),
+        reply.getGroupsList().stream().map(ClusterMapper::group).toList(),
+        reply.getNodesList().stream().map(ClusterMapper::node).toList(),
+        reply.getPlacementGroupsList().stream()
+            .map(
+                pg ->
+                    new PlacementGroup(
+                        pg.getPg(),
+                        pg.getEpoch(),
+                        pg.getNodesList(),
+                        pg.getStatesList(),
+                        pg.getCopies(),
+                        pg.getStripe()))
+            .toList(),
+        reply.getMapVersion());
+  }
+
+  private static MetadataGroup group(GroupInfo group) {
+    return new MetadataGroup(
+        group.getGroup(),
+        Optional.of(group.getLeader()).filter(leader -> !leader.isEmpty()),
+        group.getMembersList(),
+        group.getAppliedIndex());
+  }
+
+  private static Node node(NodeInfo node) {
+    return new Node(
+        node.getNode(),
+        node.getName(),
+        node.getRole(),
+        node.getSite(),
+        node.getRack(),
+        node.getAddress(),
+        node.getState(),
+        node.getCapacityBytes(),
+        node.getFreeBytes(),
+        Duration.ofMillis(node.getLastSeenMillisAgo()),
+        node.getDuty());
+  }
+
+  static HealthReport health(HealthReply reply) {
+    return new HealthReport(
+        reply.getStatus(),
+        reply.getProblemsList().stream()
+            .map(p -> new Problem(p.getSubject(), p.getWhat(), p.getDoing(), p.getTodo()))
+            .toList(),
+        reply.getDebts(),
+        reply.getDivergent(),
+        reply.getActivitiesList(),
+        reply.getWarningsList());
+  }
+
+  static NamespaceStatus namespace(NamespaceInfo namespace) {
+    return new NamespaceStatus(
+        namespace.getId(),
+        namespace.getName(),
+        namespace.getOwner(),
+        namespace.getGroup(),
+        namespace.getMode(),
+        namespace.getMetadataGroup(),
+        namespace.getCopies(),
+        namespace.getMinCopies(),
+        namespace.getBlockBytes(),
+        namespace.getChunkBytes(),
+        namespace.getInlineBytes(),
+        namespace.getQuotaBytes(),
+        namespace.getQuotaInodes(),
+        namespace.getTrashSeconds(),
+        Compression.ofNumber(namespace.getCompression()).orElse(Compression.NONE),
+        namespace.hasCoding() ? Optional.of(coding(namespace.getCoding())) : Optional.empty(),
+        namespace.getCoding().getAfterSeconds(),
+        namespace.getHomeSite(),
+        List.copyOf(namespace.getVotersList()),
+        namespace.getCodedBytes(),
+        namespace.getRecodingBytes(),
+        new SiteReplicas(namespace.getSitesList()),
+        roles(namespace));
+  }
+
+  private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {
+    Map<String, NamespaceRole> roles = new LinkedHashMap<>();
+    for (RoleGrant grant : namespace.getRolesList()) {
+      NamespaceRole.ofNumber(grant.getRole())
+          .ifPresent(role -> roles.put(grant.getGrantee(), role));
+    }
+    return Collections.unmodifiableMap(roles);
+  }
+
+  private static ErasureScheme coding(CodingInfo coding) {
+    return new ErasureScheme(coding.getData(), coding.getParity());
+  }
+
+  static UserAccount user(UserInfo user) {
+    return new UserAccount(
+        user.getName(),
+        user.getUid(),
+        user.getGroup(),
+        user.getGid(),
+        user.getGroupsList(),
+        user.getRole(),
+        Optional.of(user.getRevokedAtMillis())
+            .filter(millis -> millis > 0)
+            .map(Instant::ofEpochMilli),
+        user.getActsForList().stream()
+            .map(range -> new IdRange(range.getFirst(), range.getLast()))
+            .toList());
+  }
+
+  static AccessTokenStatus accessToken(AccessTokenInfo token) {
+    return new AccessTokenStatus(
+        token.getId(),
+        token.getUser(),
+        token.getNote(),
+        Instant.ofEpochMilli(token.getCreatedAtMillis()),
+        Instant.ofEpochMilli(token.getExpiresAtMillis()),
+        new TokenScope(token.getReadOnly(), token.getNamespace()));
+  }
+
+  static UpgradeStatus upgrade(UpgradeReply reply) {
+    return new UpgradeStatus(reply.getFormatLevel(), reply.getSupportedMap());
+  }
+}

@@ -1,0 +1,70 @@
+package io.skerry.client.internal.blockcache;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.skerry.client.internal.layout.ExtentPage;
+import io.skerry.client.internal.layout.FileRange;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.transport.marshal.BlockRun;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Sealed blocks in memory, for who reads the same places again and again (ADR 0100). Chunks never
+/// change, and each reader opens the blocks with the key that he was given himself.
+public final class MemoryBlockCache {
+  /// What an entry takes beside its block.
+  private static final int ENTRY_BYTES = 160;
+
+  private final Cache<Key, byte[]> blocks;
+
+  private record Key(ChunkId chunk, int block) {}
+
+  private MemoryBlockCache(long bytes) {
+    blocks =
+        Caffeine.newBuilder()
+            .maximumWeight(bytes)
+            .weigher((Key key, byte[] block) -> ENTRY_BYTES + block.length)
+            .executor(Runnable::run)
+            .build();
+  }
+
+  /// Empty for 0 bytes.
+  public static Optional<MemoryBlockCache> of(long bytes) {
+    return bytes == 0 ? Optional.empty() : Optional.of(new MemoryBlockCache(bytes));
+  }
+
+  /// All blocks of a range that is no hole, or nothing; nothing, too, for a reader whose grant has
+  /// run out.
+  ///
+  /// @param number of the first one as whoever opens them counts
+  public Optional<List<BlockRun>> read(FileRange range, int number) {
+    if (!ExtentPage.readable(range.run().placed().grantedAtNanos())) {
+      return Optional.empty();
+    }
+    List<BlockRun> runs = new ArrayList<>(range.blocks());
+    for (int i = 0; i < range.blocks(); i++) {
+      byte[] block = blocks.getIfPresent(key(range, i));
+      if (block == null) {
+        return Optional.empty();
+      }
+      BlockRun run = new BlockRun(number + i, new int[1], block, 0, block.length);
+      runs.add(run.withLengths(new int[] {block.length}));
+    }
+    return Optional.of(runs);
+  }
+
+  /// Keeps copies of blocks that have been opened: their arrays are used again.
+  public void keep(FileRange range, List<ByteBuffer> encrypted) {
+    for (int i = 0; i < encrypted.size(); i++) {
+      byte[] block = new byte[encrypted.get(i).remaining()];
+      encrypted.get(i).duplicate().get(block);
+      blocks.put(key(range, i), block);
+    }
+  }
+
+  private static Key key(FileRange range, int index) {
+    return new Key(range.run().placed().chunk(), range.firstBlock() + index);
+  }
+}

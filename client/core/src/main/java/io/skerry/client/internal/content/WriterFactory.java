@@ -1,0 +1,100 @@
+package io.skerry.client.internal.content;
+
+import io.grpc.MethodDescriptor;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.namespace.FileStatusMapper;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.CreateFileRequest;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.OpenForWriteRequest;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.WriteHandleReply;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/// Opens a file for writing, with a chunk to begin with.
+record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
+  private static final int ATTEMPTS = 16;
+
+  /// Makes the file, or opens the one that is there if the options allow it.
+  WriteHandle open(RemotePath path, CreateOptions options) throws SkerryException {
+    if (options.mustExist() && options.mayExist()) {
+      return reopen(path, options.links());
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return create(path, options);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.mayExist()) {
+          throw e;
+        }
+      }
+      try {
+        return reopen(path, options.links());
+      } catch (SkerryException e) {
+        // Somebody deleted it in between.
+        if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private WriteHandle create(RemotePath path, CreateOptions options) throws SkerryException {
+    return begin(
+        path,
+        NamespaceServiceGrpc.getCreateFileMethod(),
+        (id, chunks) ->
+            CreateFileRequest.newBuilder()
+                .setId(id)
+                .setFile(path.reference(options.mayExist() ? options.links() : LinkPolicy.KEEP))
+                .setMode(options.mode())
+                .setUmask(options.umask())
+                .setChunks(chunks)
+                .build(),
+        /* created= */ true);
+  }
+
+  private WriteHandle reopen(RemotePath path, LinkPolicy links) throws SkerryException {
+    return begin(
+        path,
+        NamespaceServiceGrpc.getOpenForWriteMethod(),
+        (id, chunks) ->
+            OpenForWriteRequest.newBuilder()
+                .setId(id)
+                .setFile(path.reference(links))
+                .setChunks(chunks)
+                .build(),
+        /* created= */ false);
+  }
+
+  /// @param request made of its number and of how many chunks it asks for
+  private <Q> WriteHandle begin(
+      RemotePath path,
+      MethodDescriptor<Q, WriteHandleReply> method,
+      BiFunction<RequestId, Integer, Q> request,
+      boolean created)
+      throws SkerryException {
+    SpareChunkPool.Taking taking = spares.taking(path.namespace());
+    WriteHandleReply reply;
+    try {
+      reply = calls.allocate(path, method, id -> request.apply(id, taking.missing(id)));
+    } catch (SkerryException e) {
+      taking.failed();
+      throw e;
+    }
+    List<LocatedChunk> granted =
+        LocatedChunk.of(taking.session(), reply.getGrantsList(), reply.getNodesList());
+    return WriteHandle.of(
+        FileStatusMapper.status(path, reply.getAttributes()),
+        reply,
+        taking.with(granted),
+        created,
+        taking.session());
+  }
+}

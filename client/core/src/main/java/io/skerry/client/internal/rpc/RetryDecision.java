@@ -1,0 +1,125 @@
+package io.skerry.client.internal.rpc;
+
+import io.grpc.Status;
+import io.skerry.client.internal.transport.ChannelPool;
+import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.rpc.ServerList;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+
+/// What a failed attempt means for the next one.
+///
+/// @param leader where to ask instead, if the server knew
+/// @param mayHaveRun whether the attempt may have been executed although it failed
+/// @param servers all metadata servers, as the one that was asked knows them
+public record RetryDecision(
+    Next next,
+    ErrorCode code,
+    String message,
+    Optional<String> leader,
+    boolean mayHaveRun,
+    ServerList servers) {
+  private RetryDecision(
+      Next next, ErrorCode code, String message, Optional<String> leader, boolean mayHaveRun) {
+    this(next, code, message, leader, mayHaveRun, ServerList.getDefaultInstance());
+  }
+
+  /// What to do after a failed attempt.
+  public enum Next {
+    /// The answer is final.
+    GIVE_UP,
+    /// The same server will answer, later.
+    SAME_SERVER,
+    /// Another server may answer.
+    OTHER_SERVER,
+    /// Another server may answer, but if all behave like this it is not worth waiting for.
+    OTHER_SERVER_ONCE
+  }
+
+  public static RetryDecision of(Throwable failure) {
+    Optional<ErrorDetail> detail = ErrorTrailer.detail(failure);
+    return detail.isPresent() ? ofDetail(detail.get()) : ofTransport(failure);
+  }
+
+  /// Whether the caller was turned away before anybody looked at his request: he has lost his
+  /// certificate or his role.
+  static boolean unexamined(Throwable failure) {
+    return of(failure).code() == ErrorCode.UNAUTHENTICATED
+        || ErrorTrailer.detail(failure).filter(ErrorDetail::getUnexamined).isPresent();
+  }
+
+  /// Why a server is unavailable that may well be running.
+  static Optional<String> reason(Throwable failure) {
+    return ErrorTrailer.detail(failure)
+        .filter(detail -> ErrorCode.ofNumber(detail.getCode()) == ErrorCode.UNAVAILABLE)
+        .map(ErrorDetail::getMessage)
+        .filter(message -> !message.isEmpty())
+        .or(() -> cause(failure, UnknownHostException.class).map(e -> "the DNS tells no address"));
+  }
+
+  private static RetryDecision ofDetail(ErrorDetail detail) {
+    ErrorCode code = ErrorCode.ofNumber(detail.getCode());
+    String message = detail.getMessage();
+    Optional<String> leader =
+        Optional.of(detail.getLeaderAddress()).filter(address -> !address.isEmpty());
+    return switch (code) {
+      case NOT_LEADER ->
+          new RetryDecision(Next.OTHER_SERVER, code, message, leader, false, detail.getServers());
+      case UNAVAILABLE -> new RetryDecision(Next.OTHER_SERVER, code, message, leader, true);
+      case RETRY -> new RetryDecision(Next.SAME_SERVER, code, message, leader, true);
+      case BUSY -> new RetryDecision(Next.SAME_SERVER, code, message, leader, false);
+      default -> new RetryDecision(Next.GIVE_UP, code, message, leader, false);
+    };
+  }
+
+  private static RetryDecision ofTransport(Throwable failure) {
+    Status status = Status.fromThrowable(failure);
+    String message = ErrorTrailer.reason(failure);
+    Optional<String> nobody = Optional.empty();
+    Optional<SSLException> tls = cause(failure, SSLException.class);
+    if (tls.filter(ChannelPool::unanswered).isPresent()) {
+      return new RetryDecision(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, false);
+    }
+    if (tls.isPresent()) {
+      String words = "TLS was refused: " + tls.get().getMessage();
+      return new RetryDecision(
+          Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, words, nobody, true);
+    }
+    return switch (status.getCode()) {
+      case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
+          new RetryDecision(
+              Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, !neverSent(failure));
+      case UNKNOWN, INTERNAL ->
+          new RetryDecision(Next.OTHER_SERVER_ONCE, ErrorCode.INTERNAL, message, nobody, true);
+      case UNAUTHENTICATED ->
+          new RetryDecision(Next.GIVE_UP, ErrorCode.UNAUTHENTICATED, message, nobody, false);
+      case PERMISSION_DENIED ->
+          new RetryDecision(Next.GIVE_UP, ErrorCode.PERMISSION_DENIED, message, nobody, false);
+      default -> new RetryDecision(Next.GIVE_UP, ErrorCode.INTERNAL, message, nobody, true);
+    };
+  }
+
+  private static boolean neverSent(Throwable failure) {
+    return cause(failure, ConnectException.class).isPresent()
+        || cause(failure, NoRouteToHostException.class).isPresent()
+        || cause(failure, UnknownHostException.class).isPresent()
+        || cause(failure, UnresolvedAddressException.class).isPresent();
+  }
+
+  private static <T extends Throwable> Optional<T> cause(Throwable failure, Class<T> type) {
+    Throwable at = failure;
+    for (int depth = 0; at != null && depth < 16; depth++) {
+      if (type.isInstance(at)) {
+        return Optional.of(type.cast(at));
+      }
+      at = at.getCause();
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,42 @@
+package io.skerry.client.internal.storage;
+
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.skerry.client.internal.layout.ChunkReplica;
+import io.skerry.proto.rpc.ReadFrame;
+import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.transport.marshal.BulkMessage;
+import io.skerry.transport.marshal.BulkMethods;
+import java.util.concurrent.TimeUnit;
+
+/// Tells a storage node that what it sent of a chunk was damaged. It looks for itself and has a bad
+/// copy replaced. Nobody waits for the answer, and if the report is lost the node finds out later.
+public final class CorruptionReport implements StreamObserver<BulkMessage<ReadFrame>> {
+  private static final long CALL_SECONDS = 10;
+
+  private CorruptionReport() {}
+
+  public static void send(ChunkReplica member, StorageNodeTracker nodes) {
+    ClientCalls.asyncServerStreamingCall(
+        nodes.call(
+            member,
+            BulkMethods.read(),
+            CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)),
+        ReadRequest.newBuilder()
+            .setCapability(member.proof())
+            .setBlocks(1) // all that a node answers that does not know of doubts
+            .setDoubted(true)
+            .build(),
+        new CorruptionReport());
+  }
+
+  @Override
+  public void onNext(BulkMessage<ReadFrame> frame) {}
+
+  @Override
+  public void onError(Throwable cause) {}
+
+  @Override
+  public void onCompleted() {}
+}

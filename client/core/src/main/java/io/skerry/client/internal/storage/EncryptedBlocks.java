@@ -1,0 +1,95 @@
+package io.skerry.client.internal.storage;
+
+import io.skerry.client.internal.layout.BlockRequest;
+import io.skerry.proto.types.BlockLayout;
+import io.skerry.transport.marshal.BlockRun;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/// Blocks as storage nodes have them, checked, but not opened.
+public final class EncryptedBlocks {
+  private final BlockRequest request;
+  private final List<ByteBuffer> blocks = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
+
+  public EncryptedBlocks(BlockRequest request) {
+    this.request = request;
+  }
+
+  /// Waits for what was asked for, trying every member.
+  ///
+  /// @return whether it is here
+  public boolean read(HedgedRead race) throws InterruptedException {
+    long since = System.nanoTime();
+    for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
+      if (take(race, ended.get())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether an attempt that has ended brings what was asked for; then it has won its race.
+  public boolean take(HedgedRead race, ReadAttempt attempt) {
+    Optional<List<BlockRun>> frames = attempt.frames();
+    if (frames.isPresent() && split(frames.get())) {
+      race.wonBy(attempt);
+      return true;
+    }
+    failures.add(
+        frames.isEmpty()
+            ? attempt.failure()
+            : attempt.member().name() + ": sent blocks that are damaged");
+    return false;
+  }
+
+  /// Each block, in order.
+  public List<ByteBuffer> all() {
+    return blocks;
+  }
+
+  /// What each member said.
+  public String failures() {
+    return failures.isEmpty() ? "no storage node is known" : String.join("; ", failures);
+  }
+
+  /// Takes frames apart.
+  ///
+  /// @return whether they are what was asked for
+  private boolean split(List<BlockRun> frames) {
+    blocks.clear();
+    for (BlockRun frame : frames) {
+      if (frame.firstBlock() != request.firstBlock() + blocks.size() || !split(frame)) {
+        return false;
+      }
+    }
+    return blocks.size() == request.blocks();
+  }
+
+  private boolean split(BlockRun frame) {
+    int full = request.blockBytes() + BlockLayout.TAG_BYTES;
+    int from = frame.offset();
+    int end = frame.offset() + frame.length();
+    for (int i = 0; i < frame.blocks(); i++) {
+      int size = frame.measured() ? frame.length(i) : Math.min(full, end - from);
+      if (size <= 0 || size > full || size > end - from) {
+        return false;
+      }
+      if (checksum(frame.bytes(), from, size) != frame.checksum(i)) {
+        return false;
+      }
+      blocks.add(ByteBuffer.wrap(frame.bytes(), from, size));
+      from += size;
+    }
+    return from == end;
+  }
+
+  private static int checksum(byte[] bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, offset, length);
+    return (int) crc.getValue();
+  }
+}

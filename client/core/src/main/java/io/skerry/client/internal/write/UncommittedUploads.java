@@ -1,0 +1,49 @@
+package io.skerry.client.internal.write;
+
+import io.skerry.client.internal.session.ActiveWriters;
+import io.skerry.client.internal.storage.ChunkUpload;
+import io.skerry.proto.rpc.UncommittedCopies;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+
+/// Where the chunks lie that one writer has sent since its last commit.
+final class UncommittedUploads implements ActiveWriters.Writer {
+  private final ActiveWriters writers;
+  private final String namespace;
+  private final List<ChunkUpload> underWay = new ArrayList<>();
+  private final Set<UncommittedCopies> stored = new HashSet<>();
+
+  UncommittedUploads(ActiveWriters writers, String namespace) {
+    this.writers = writers;
+    this.namespace = namespace;
+  }
+
+  synchronized void add(ChunkUpload upload) {
+    for (Iterator<ChunkUpload> all = underWay.iterator(); all.hasNext(); ) {
+      ChunkUpload earlier = all.next();
+      if (earlier.over()) {
+        earlier.replicas().ifPresent(stored::add);
+        all.remove();
+      }
+    }
+    underWay.add(upload);
+    writers.add(namespace, this);
+  }
+
+  /// All of them are committed, or never will be.
+  synchronized void clear() {
+    underWay.clear();
+    stored.clear();
+    writers.remove(namespace, this);
+  }
+
+  @Override
+  public synchronized List<UncommittedCopies> uncommitted() {
+    List<UncommittedCopies> all = new ArrayList<>(stored);
+    underWay.forEach(upload -> upload.replicas().ifPresent(all::add));
+    return all;
+  }
+}

@@ -1,0 +1,99 @@
+package io.skerry.client.nio;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+
+/// Moves bytes between buffers of any kind and contents, which know arrays only.
+final class BufferTransfers {
+  /// Bytes that are copied at once where a copy is needed.
+  static final int BYTES = 256 * 1024;
+
+  private BufferTransfers() {}
+
+  /// Reads the next bytes into an array.
+  private interface Source {
+    /// @param done bytes that came before
+    int read(int done, byte[] bytes, int offset, int length) throws IOException;
+  }
+
+  /// Fills the buffer as far as the stream goes.
+  ///
+  /// @return -1 at the end
+  static int read(InputStream in, ByteBuffer target) throws IOException {
+    return fill((done, bytes, offset, length) -> in.read(bytes, offset, length), target);
+  }
+
+  /// Fills the buffer from a position on, as far as the content goes.
+  ///
+  /// @return -1 at the end
+  static int read(ChannelContent content, ByteBuffer target, long from) throws IOException {
+    return fill(
+        (done, bytes, offset, length) -> content.read(from + done, bytes, offset, length), target);
+  }
+
+  /// The buffer's position moves only when all is well: who tries again gets nothing twice.
+  private static int fill(Source source, ByteBuffer target) throws IOException {
+    int wanted = target.remaining();
+    byte[] piece = new byte[target.hasArray() ? 0 : Math.min(BYTES, wanted)];
+    int total = 0;
+    while (total < wanted) {
+      int at = target.position() + total;
+      int count =
+          target.hasArray()
+              ? source.read(total, target.array(), target.arrayOffset() + at, wanted - total)
+              : source.read(total, piece, 0, Math.min(piece.length, wanted - total));
+      if (count < 0) {
+        break;
+      }
+      if (!target.hasArray()) {
+        target.put(at, piece, 0, count);
+      }
+      total += count;
+    }
+    target.position(target.position() + total);
+    return total == 0 && wanted > 0 ? -1 : total;
+  }
+
+  /// Writes everything that the buffer has.
+  static int write(ChannelContent content, ByteBuffer source, long to) throws IOException {
+    int total = source.remaining();
+    if (source.hasArray()) {
+      int offset = source.arrayOffset() + source.position();
+      content.write(to, source.array(), offset, total);
+      source.position(source.limit());
+      return total;
+    }
+    byte[] piece = new byte[Math.min(BYTES, total)];
+    long at = to;
+    while (source.hasRemaining()) {
+      int count = Math.min(piece.length, source.remaining());
+      source.get(piece, 0, count);
+      content.write(at, piece, 0, count);
+      at += count;
+    }
+    return total;
+  }
+
+  /// Hands a stream to a channel until it ends, or the channel takes no more for now.
+  static long pour(InputStream in, long count, WritableByteChannel target) throws IOException {
+    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(BYTES, count));
+    long total = 0;
+    while (total < count) {
+      int got = in.read(piece.array(), 0, (int) Math.min(piece.capacity(), count - total));
+      if (got < 0) {
+        break;
+      }
+      piece.clear().limit(got);
+      while (piece.hasRemaining()) {
+        int some = target.write(piece);
+        if (some == 0) {
+          return total;
+        }
+        total += some;
+      }
+    }
+    return total;
+  }
+}

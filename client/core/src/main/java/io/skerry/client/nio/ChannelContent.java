@@ -1,0 +1,167 @@
+package io.skerry.client.nio;
+
+import io.skerry.client.FileEditor;
+import io.skerry.client.FileLock;
+import io.skerry.client.FileStatus;
+import io.skerry.client.LockSpec;
+import io.skerry.proto.types.ErrorCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+
+/// What a channel works on: a file that is read, or an editor.
+sealed interface ChannelContent
+    permits ChannelContent.Directory, ChannelContent.Edited, ReadOnlyContent {
+  int read(long position, byte[] bytes, int offset, int length) throws IOException;
+
+  /// The content from a position on, fetched ahead.
+  InputStream stream(long position) throws IOException;
+
+  long size() throws IOException;
+
+  void write(long position, byte[] bytes, int offset, int length) throws IOException;
+
+  /// Never makes it longer.
+  void truncate(long size) throws IOException;
+
+  void sync() throws IOException;
+
+  void close() throws IOException;
+
+  /// Takes a lock; empty if somebody else's stands against it.
+  Optional<FileLock> tryLock(LockSpec wanted) throws IOException;
+
+  /// The same, waiting for so long.
+  Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+      throws IOException, InterruptedException;
+
+  /// The same text for every open of a file.
+  String lockKey();
+
+  /// Whether this is that file.
+  boolean is(FileStatus file);
+
+  static String withoutHandle(String byNumber) {
+    int colon = byNumber.indexOf(':');
+    return colon < 0 ? byNumber : byNumber.substring(0, colon);
+  }
+
+  /// A directory, opened as programs do that want its entries durable. They are already.
+  record Directory(SkerryPath path) implements ChannelContent {
+    private IOException refusal() {
+      return NioExceptions.of(ErrorCode.IS_A_DIRECTORY, path);
+    }
+
+    @Override
+    public int read(long position, byte[] bytes, int offset, int length) throws IOException {
+      throw refusal();
+    }
+
+    @Override
+    public InputStream stream(long position) throws IOException {
+      throw refusal();
+    }
+
+    /// As disks say; not 0, or whoever reads would take it for an empty file.
+    @Override
+    public long size() {
+      return 4096;
+    }
+
+    @Override
+    public void write(long position, byte[] bytes, int offset, int length) throws IOException {
+      throw refusal();
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      throw refusal();
+    }
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
+      throw refusal();
+    }
+
+    @Override
+    public Optional<FileLock> lock(LockSpec wanted, Duration timeout) throws IOException {
+      throw refusal();
+    }
+
+    @Override
+    public boolean is(FileStatus file) {
+      return file.isDirectory();
+    }
+
+    @Override
+    public String lockKey() {
+      return path.toString();
+    }
+  }
+
+  /// A file that is written.
+  record Edited(FileEditor editor) implements ChannelContent {
+    @Override
+    public int read(long position, byte[] bytes, int offset, int length) throws IOException {
+      return editor.read(position, bytes, offset, length);
+    }
+
+    @Override
+    public InputStream stream(long position) throws IOException {
+      return editor.stream(position);
+    }
+
+    @Override
+    public long size() throws IOException {
+      return editor.size();
+    }
+
+    @Override
+    public void write(long position, byte[] bytes, int offset, int length) throws IOException {
+      editor.write(position, bytes, offset, length);
+    }
+
+    @Override
+    public void truncate(long size) throws IOException {
+      editor.cut(size);
+    }
+
+    @Override
+    public void sync() throws IOException {
+      editor.sync();
+    }
+
+    @Override
+    public void close() throws IOException {
+      editor.close();
+    }
+
+    @Override
+    public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
+      return editor.tryLock(wanted);
+    }
+
+    @Override
+    public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+        throws IOException, InterruptedException {
+      return editor.lock(wanted, timeout);
+    }
+
+    @Override
+    public boolean is(FileStatus file) {
+      return file.inode() == editor.status().inode();
+    }
+
+    @Override
+    public String lockKey() {
+      return withoutHandle(editor.byNumber());
+    }
+  }
+}

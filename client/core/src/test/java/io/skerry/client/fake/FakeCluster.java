@@ -1,0 +1,92 @@
+package io.skerry.client.fake;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.types.Role;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// One played metadata server with one file and three played storage nodes, and alice connected.
+public final class FakeCluster implements AutoCloseable {
+  private final TestAuthority authority = new TestAuthority();
+  private final FakeFiles files = new FakeFiles();
+  private final FakeSessions sessions;
+  private final FakeTasks tasks = new FakeTasks();
+  private final List<FakeStorage> storages = new ArrayList<>();
+  private final List<FakeServer> servers = new ArrayList<>();
+  private final ClientConfig config;
+  private final Skerry skerry;
+
+  public FakeCluster() throws Exception {
+    this(new FakeSessions(20_000));
+  }
+
+  public FakeCluster(FakeSessions sessions) throws Exception {
+    this.sessions = sessions;
+    for (int node = 1; node <= 3; node++) {
+      addStorage();
+    }
+    FakeServer metadata =
+        new FakeServer(
+            authority.identity(Role.METADATA, "m1").serverContext(), files, sessions, tasks);
+    servers.add(metadata);
+    config =
+        ClientConfig.of(
+                TestAuthority.CLUSTER,
+                List.of(metadata.address()),
+                authority.identity(Role.USER, "alice"))
+            .withCallTimeout(Duration.ofSeconds(3))
+            .withMemoryBytes(4 << 20);
+    skerry = Skerry.connect(config);
+  }
+
+  /// One more storage node.
+  public void addStorage() throws IOException {
+    int node = storages.size() + 1;
+    FakeStorage storage = new FakeStorage(node);
+    String name = "s" + node;
+    FakeServer server =
+        new FakeServer(authority.identity(Role.STORAGE, name).serverContext(), storage);
+    files.addNode(node, name, server.address());
+    storages.add(storage);
+    servers.add(node - 1, server);
+  }
+
+  /// How alice connects.
+  public ClientConfig config() {
+    return config;
+  }
+
+  public Skerry skerry() {
+    return skerry;
+  }
+
+  public FakeFiles files() {
+    return files;
+  }
+
+  public FakeSessions sessions() {
+    return sessions;
+  }
+
+  public FakeTasks tasks() {
+    return tasks;
+  }
+
+  public List<FakeStorage> storages() {
+    return storages;
+  }
+
+  /// The storage nodes in their order, then the metadata server.
+  public List<FakeServer> servers() {
+    return servers;
+  }
+
+  @Override
+  public void close() {
+    skerry.close();
+    servers.forEach(FakeServer::close);
+  }
+}

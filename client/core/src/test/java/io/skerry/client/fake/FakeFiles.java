@@ -1,0 +1,389 @@
+package io.skerry.client.fake;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.skerry.proto.rpc.AllocateChunksReply;
+import io.skerry.proto.rpc.AllocateChunksRequest;
+import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkId;
+import io.skerry.proto.rpc.CommitFileRequest;
+import io.skerry.proto.rpc.CreateFileRequest;
+import io.skerry.proto.rpc.Extent;
+import io.skerry.proto.rpc.FileKey;
+import io.skerry.proto.rpc.FileType;
+import io.skerry.proto.rpc.FirstContent;
+import io.skerry.proto.rpc.InlineChunk;
+import io.skerry.proto.rpc.Jump;
+import io.skerry.proto.rpc.MemberMac;
+import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.NamespaceServiceGrpc.NamespaceServiceImplBase;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.NodeAddress;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.OpenForWriteRequest;
+import io.skerry.proto.rpc.StatReply;
+import io.skerry.proto.rpc.StatRequest;
+import io.skerry.proto.rpc.UnlinkRequest;
+import io.skerry.proto.rpc.WriteHandleReply;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// A namespace with room for one file, whose chunks go to all played storage nodes.
+public final class FakeFiles extends NamespaceServiceImplBase {
+  public static final int BLOCK_BYTES = 4096;
+  private static final int CHUNK_BYTES = 256 * 1024;
+  private volatile int holdMillis;
+  public static final int MIN_REPLICAS = 2;
+
+  /// Drawn anew for each test: sealing refuses to use a key twice for the same block.
+  private final FileKey key = FileKey.newBuilder().setId(5).setKey(randomKey()).build();
+
+  private final List<NodeAddress> nodes = new ArrayList<>();
+  private final List<CommitFileRequest> commits = new ArrayList<>();
+  private final List<Extent> extents = new ArrayList<>();
+  private boolean exists;
+  private long version;
+  private long size;
+  private long lastChunk;
+  private UnaryOperator<OpenFileReply.Builder> opened = UnaryOperator.identity();
+  private int maxChunks = Integer.MAX_VALUE;
+  private volatile int chunkBytes = CHUNK_BYTES;
+  private final List<OpenFileRequest> opens = new ArrayList<>();
+  private boolean strangers;
+  private boolean overtaking;
+  private int handles;
+  private final Map<Long, ByteString> inline = new HashMap<>();
+  private int inlineOffered;
+  private int inlineTaken;
+  private Compression compression = Compression.NONE;
+
+  private static ByteString randomKey() {
+    byte[] bytes = new byte[32];
+    new SecureRandom().nextBytes(bytes);
+    return ByteString.copyFrom(bytes);
+  }
+
+  /// Chunks of several frames, which go as streams; those of one frame go in one message.
+  public void longChunks() {
+    chunkBytes(4 * CHUNK_BYTES);
+  }
+
+  public void chunkBytes(int bytes) {
+    chunkBytes = bytes;
+  }
+
+  /// Files up to a size are kept here.
+  ///
+  /// @param offered what writers are told
+  /// @param taken what a commit finds
+  public synchronized void keepInline(int offered, int taken) {
+    inlineOffered = offered;
+    inlineTaken = taken;
+  }
+
+  /// Writers shall compress from now on.
+  public synchronized void compress() {
+    compression = Compression.ZSTD;
+  }
+
+  /// A bit of every content that is kept here turns over.
+  public synchronized void damageInline() {
+    inline.replaceAll(
+        (chunk, before) -> {
+          byte[] bytes = before.toByteArray();
+          bytes[bytes.length / 2] ^= 1;
+          return ByteString.copyFrom(bytes);
+        });
+  }
+
+  /// From now on readers are not the file's owners: two extents a page, and by its number the file
+  /// opens with the newest handle only.
+  public synchronized void readByStrangers() {
+    strangers = true;
+  }
+
+  /// No handle that was given is good any more.
+  public synchronized void expireHandles() {
+    handles++;
+  }
+
+  /// Somebody else commits behind every commit from now on, before that is answered.
+  public synchronized void overtakeCommits() {
+    overtaking = true;
+  }
+
+  public synchronized List<OpenFileRequest> opens() {
+    return List.copyOf(opens);
+  }
+
+  public synchronized List<NodeAddress> nodes() {
+    return List.copyOf(nodes);
+  }
+
+  public synchronized void addNode(int node, String name, String address) {
+    nodes.add(
+        NodeAddress.newBuilder()
+            .setNode(node)
+            .setName(name)
+            .setAddress(address)
+            .setSite("a")
+            .setRack("r" + node)
+            .setUp(true)
+            .build());
+  }
+
+  public synchronized List<CommitFileRequest> commits() {
+    return List.copyOf(commits);
+  }
+
+  public synchronized boolean exists() {
+    return exists;
+  }
+
+  public synchronized long allocated() {
+    return lastChunk;
+  }
+
+  /// Makes the first bytes a hole, as after writing behind the end.
+  public synchronized void shift(long bytes) {
+    extents.replaceAll(extent -> extent.toBuilder().setOffset(extent.getOffset() + bytes).build());
+    size += bytes;
+  }
+
+  private static <T> void send(StreamObserver<T> response, T value) {
+    response.onNext(value);
+    response.onCompleted();
+  }
+
+  @Override
+  public synchronized void createFile(
+      CreateFileRequest request, StreamObserver<WriteHandleReply> response) {
+    if (exists) {
+      response.onError(ErrorTrailer.exception(ErrorCode.ALREADY_EXISTS, ""));
+      return;
+    }
+    exists = true;
+    version = 1;
+    FirstContent content = request.getContent();
+    if (content.getChunksCount() > 0) {
+      add(content.getChunksList());
+      version = 2;
+    }
+    send(response, handle(request.getChunks()));
+  }
+
+  @Override
+  public synchronized void openForWrite(
+      OpenForWriteRequest request, StreamObserver<WriteHandleReply> response) {
+    send(response, handle(request.getChunks()));
+  }
+
+  private WriteHandleReply handle(int chunks) {
+    WriteHandleReply.Builder reply =
+        WriteHandleReply.newBuilder()
+            .setAttributes(attributes())
+            .setKey(key)
+            .addAllNodes(nodes)
+            .setBlockBytes(BLOCK_BYTES)
+            .setChunkBytes(chunkBytes)
+            .setMinCopies(MIN_REPLICAS)
+            .setInlineBytes(inlineOffered)
+            .setCompression(compression.number());
+    for (int i = 0; i < chunks; i++) {
+      lastChunk++;
+      reply.addGrants(grant(lastChunk, 2));
+    }
+    return reply.build();
+  }
+
+  private Attributes attributes() {
+    return Attributes.newBuilder()
+        .setInode(9)
+        .setType(FileType.REGULAR)
+        .setSize(size)
+        .setVersion(version)
+        .build();
+  }
+
+  private ChunkGrant grant(long chunk, int operation) {
+    ChunkGrant.Builder grant =
+        ChunkGrant.newBuilder()
+            .setChunk(ChunkId.newBuilder().setHigh(1).setLow(chunk))
+            .setPg(1)
+            .setOperation(operation);
+    nodes.forEach(node -> grant.addMembers(MemberMac.newBuilder().setNode(node.getNode())));
+    return grant.build();
+  }
+
+  @Override
+  public synchronized void allocateChunks(
+      AllocateChunksRequest request, StreamObserver<AllocateChunksReply> response) {
+    AllocateChunksReply.Builder reply =
+        AllocateChunksReply.newBuilder()
+            .addAllNodes(nodes)
+            .setMinCopies(MIN_REPLICAS)
+            .setBlockBytes(BLOCK_BYTES)
+            .setChunkBytes(chunkBytes)
+            .setInlineBytes(inlineOffered)
+            .setCompression(compression.number());
+    for (int i = 0; i < request.getKeys(); i++) {
+      reply.addKeys(key);
+    }
+    for (int i = 0; i < request.getChunks(); i++) {
+      lastChunk++;
+      reply.addGrants(grant(lastChunk, 2));
+    }
+    send(response, reply.build());
+  }
+
+  @Override
+  public synchronized void commitFile(
+      CommitFileRequest request, StreamObserver<StatReply> response) {
+    if (request.getIfVersion() != 0 && request.getIfVersion() != version) {
+      response.onError(ErrorTrailer.exception(ErrorCode.VERSION_CONFLICT, ""));
+      return;
+    }
+    if (request.getChunksCount() > maxChunks) {
+      response.onError(ErrorTrailer.exception(ErrorCode.FILE_TOO_LARGE, ""));
+      return;
+    }
+    boolean brought = request.getChunksList().stream().anyMatch(c -> !c.getSealed().isEmpty());
+    if (brought && sizeWith(request) > inlineTaken) {
+      response.onError(ErrorTrailer.exception(ErrorCode.NOT_INLINE, ""));
+      return;
+    }
+    commits.add(request);
+    version++;
+    if (request.getReplace()) {
+      extents.clear();
+      size = 0;
+    }
+    add(request.getChunksList());
+    long committed = version;
+    version += overtaking ? 1 : 0;
+    StatReply reply =
+        StatReply.newBuilder().setAttributes(attributes()).setCommittedVersion(committed).build();
+    send(response, reply);
+  }
+
+  private long sizeWith(CommitFileRequest request) {
+    long base = request.getAppend() ? size : 0;
+    return request.getChunksList().stream()
+        .mapToLong(chunk -> base + chunk.getOffset() + chunk.getLength())
+        .reduce(request.getReplace() ? 0 : size, Math::max);
+  }
+
+  private void add(List<NewChunk> chunks) {
+    for (NewChunk chunk : chunks) {
+      if (!chunk.getSealed().isEmpty()) {
+        inline.put(chunk.getChunk().getLow(), chunk.getSealed());
+      }
+      Extent.Builder extent =
+          Extent.newBuilder()
+              .setOffset(chunk.getOffset())
+              .setChunk(chunk.getChunk())
+              .setChunkLength(chunk.getLength())
+              .setKey(key.getId());
+      for (Jump jump : chunk.getJumpsList()) {
+        add(extent, jump.getChunkOffset());
+        extent.setOffset(jump.getOffset()).setChunkOffset(jump.getChunkOffset());
+      }
+      add(extent, chunk.getLength());
+    }
+  }
+
+  private void add(Extent.Builder extent, int chunkEnd) {
+    extents.add(extent.setLength(chunkEnd - extent.getChunkOffset()).build());
+    size = Math.max(size, extent.getOffset() + extent.getLength());
+  }
+
+  @Override
+  public synchronized void stat(StatRequest request, StreamObserver<StatReply> response) {
+    send(response, StatReply.newBuilder().setAttributes(attributes()).build());
+  }
+
+  @Override
+  public synchronized void unlink(UnlinkRequest request, StreamObserver<MutationReply> response) {
+    exists = false;
+    send(response, MutationReply.getDefaultInstance());
+  }
+
+  /// Readers are told that what they have open is kept for so long. Changes what opens are answered
+  /// with.
+  public synchronized void answerOpens(UnaryOperator<OpenFileReply.Builder> change) {
+    opened = change;
+  }
+
+  /// As if more chunks of one commit covered too many extents.
+  public synchronized void takeChunks(int most) {
+    maxChunks = most;
+  }
+
+  public void holdFor(int millis) {
+    holdMillis = millis;
+  }
+
+  @Override
+  public synchronized void openFile(
+      OpenFileRequest request, StreamObserver<OpenFileReply> response) {
+    opens.add(request);
+    Optional<ErrorCode> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      response.onError(ErrorTrailer.exception(refusal.get(), ""));
+      return;
+    }
+    OpenFileReply.Builder reply =
+        OpenFileReply.newBuilder()
+            .setAttributes(attributes())
+            .addKeys(key)
+            .addAllNodes(nodes)
+            .setBlockBytes(BLOCK_BYTES)
+            .setHoldMillis(holdMillis);
+    List<Extent> page =
+        extents.stream()
+            .filter(extent -> extent.getOffset() + extent.getLength() > request.getFromOffset())
+            .toList();
+    int size = strangers ? Math.min(2, page.size()) : page.size();
+    for (Extent extent : page.subList(0, size)) {
+      ChunkGrant grant = grant(extent.getChunk().getLow(), 1);
+      ByteString encrypted = inline.get(extent.getChunk().getLow());
+      if (encrypted != null) {
+        reply.addInline(InlineChunk.newBuilder().setChunk(extent.getChunk()).setSealed(encrypted));
+        grant = grant.toBuilder().clearMembers().build();
+      }
+      reply.addExtents(extent).addGrants(grant);
+    }
+    if (request.getReadHandle().isEmpty()) {
+      handles++;
+      reply.setReadHandle(handle()).setReadHandleMillis(60_000);
+    }
+    send(response, opened.apply(reply.setMoreExtents(size < page.size())).build());
+  }
+
+  private ByteString handle() {
+    return ByteString.copyFromUtf8("handle " + handles);
+  }
+
+  private Optional<ErrorCode> refusal(OpenFileRequest request) {
+    if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
+      return Optional.of(ErrorCode.VERSION_CONFLICT);
+    }
+    if (!request.getReadHandle().isEmpty() && !request.getReadHandle().equals(handle())) {
+      return Optional.of(ErrorCode.CAPABILITY_REFUSED);
+    }
+    boolean byNumber = request.getFile().getBase() != 0;
+    return strangers && byNumber && request.getReadHandle().isEmpty()
+        ? Optional.of(ErrorCode.PERMISSION_DENIED)
+        : Optional.empty();
+  }
+}

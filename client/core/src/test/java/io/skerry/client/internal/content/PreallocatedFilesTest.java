@@ -1,0 +1,46 @@
+package io.skerry.client.internal.content;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeServer;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+final class PreallocatedFilesTest {
+  private static final int WRITERS = 40;
+
+  @Test
+  void writersDoNotSitOutAnOutageOneAfterTheOther() throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+    try (FakeCluster cluster = new FakeCluster();
+        Skerry client = Skerry.connect(cluster.config().withCallTimeout(Duration.ofMillis(500)))) {
+      cluster.servers().forEach(FakeServer::close);
+      CreateOptions options = CreateOptions.defaults().appearingAtCommit();
+      Callable<SkerryException> writer =
+          () ->
+              assertThrows(
+                  SkerryException.class, () -> client.files().create("/demo/f", options).close());
+
+      int spared = 0;
+      for (Future<SkerryException> each : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
+        assertEquals(ErrorCode.UNAVAILABLE, each.get().errorCode());
+        spared += String.valueOf(each.get().getMessage()).contains("waited behind") ? 1 : 0;
+      }
+      assertTrue(spared > WRITERS / 2, spared + " were spared a call of their own");
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.skerry.client.internal.content;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.ChunkId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Chunks that nobody wrote into serve the next writer.
+@Timeout(60)
+final class SpareChunkPoolTest {
+  private static final String NAMESPACE = "demo";
+
+  private final List<LocatedChunk> left = new ArrayList<>();
+  private final SpareChunkPool spares = new SpareChunkPool((namespace, chunk) -> left.add(chunk));
+
+  private static LocatedChunk chunk(long session, long number) {
+    ChunkId id = ChunkId.of(1, 1, number);
+    return new LocatedChunk(
+        session, id, 1, 1, List.of(), System.nanoTime(), Optional.empty(), Optional.empty(), 0);
+  }
+
+  private static RequestId request(long session) {
+    return RequestId.newBuilder().setSession(session).build();
+  }
+
+  @Test
+  void emptyFilesShareOneChunk() throws Exception {
+    try (FakeCluster cluster = new FakeCluster()) {
+      CreateOptions options = CreateOptions.defaults().overwriting();
+      for (int i = 0; i < 20; i++) {
+        try (FileWriter writer = cluster.skerry().files().create("/demo/file", options)) {
+          assertEquals(0, writer.position());
+        }
+      }
+      assertEquals(1, cluster.files().allocated());
+    }
+  }
+
+  @Test
+  void whatIsNotKeptIsGivenBack() {
+    List<LocatedChunk> many = LongStream.range(0, 40).mapToObj(i -> chunk(7, i)).toList();
+    spares.keep(NAMESPACE, many);
+    assertEquals(many.subList(32, 40), left);
+  }
+
+  @Test
+  void anotherSessionGetsChunksOfItsOwn() {
+    spares.keep(NAMESPACE, List.of(chunk(7, 1), chunk(7, 2)));
+    SpareChunkPool.Taking taking = spares.taking(NAMESPACE);
+    assertEquals(0, taking.missing(request(7)));
+    assertEquals(1, taking.missing(request(8)), "the request was made again in a new session");
+    LocatedChunk granted = chunk(8, 3);
+    assertEquals(List.of(granted), taking.with(List.of(granted)));
+    assertEquals(1, spares.taking(NAMESPACE).missing(request(7)), "those of the old one are gone");
+  }
+
+  @Test
+  void aRefusedRequestGivesItsChunkBack() {
+    LocatedChunk spare = chunk(7, 1);
+    spares.keep(NAMESPACE, List.of(spare));
+    SpareChunkPool.Taking refused = spares.taking(NAMESPACE);
+    assertEquals(0, refused.missing(request(7)));
+    assertEquals(1, spares.taking(NAMESPACE).missing(request(7)), "nobody else has it meanwhile");
+    refused.failed();
+    SpareChunkPool.Taking next = spares.taking(NAMESPACE);
+    assertEquals(0, next.missing(request(7)));
+    assertEquals(List.of(spare), next.with(List.of()));
+  }
+}

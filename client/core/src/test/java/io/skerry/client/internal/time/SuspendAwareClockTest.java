@@ -1,0 +1,18 @@
+package io.skerry.client.internal.time;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+final class SuspendAwareClockTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  @Test
+  void sleepCountsAfterTheClockWasSetBackAndJitterDoesNotAddUp() {
+    SuspendAwareClock.Sleep sleep = new SuspendAwareClock.Sleep(0, 0).seeing(-3_600 * SECOND);
+    for (int i = 0; i < 100; i++) {
+      sleep = sleep.seeing(-3_600 * SECOND - SECOND / 100).seeing(-3_600 * SECOND);
+    }
+    assertEquals(60 * SECOND, sleep.seeing(-3_540 * SECOND).nanos());
+  }
+}

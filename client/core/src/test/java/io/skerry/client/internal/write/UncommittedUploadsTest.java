@@ -1,0 +1,148 @@
+package io.skerry.client.internal.write;
+
+import static java.util.stream.Collectors.toSet;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileSystem;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeSessions;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.proto.rpc.ChunkId;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.RenewSessionRequest;
+import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/// Chunks that are not yet committed: what the service is told of them, and the end of their
+/// session.
+final class UncommittedUploadsTest {
+  private static final int CHUNK_BYTES = 256 * 1024;
+
+  private final FakeSessions sessions = new FakeSessions(600);
+
+  @Test
+  void aSessionTellsWhereItsChunksLieUntilTheyAreCommittedEvenWhileItRests() throws Exception {
+    sessions.rest(3_600_000);
+    CreateOptions options = CreateOptions.defaults().withAllReceipts();
+    try (FakeCluster cluster = new FakeCluster(sessions);
+        FileWriter writer = cluster.skerry().files().create("/demo/file", options)) {
+      cluster.storages().get(2).mood(Mood.FAILING);
+      writer.write(new byte[3 * CHUNK_BYTES]);
+      cluster.storages().get(2).mood(Mood.WELL);
+      writer.write(new byte[3 * CHUNK_BYTES]);
+
+      int before = sessions.renewed();
+      await()
+          .until(
+              () ->
+                  sessions.renewals().stream()
+                          .skip(before)
+                          .filter(RenewSessionRequest::getIdle)
+                          .count()
+                      > 1);
+      assertEquals(Set.of(List.of(1, 2), List.of(1, 2, 3)), told());
+
+      writer.sync();
+      await().until(() -> told().isEmpty());
+    }
+  }
+
+  @Test
+  void aChunkThatIsUnderWayWhenItsSessionEndsIsStoredAnew() throws Exception {
+    byte[] content = new byte[CHUNK_BYTES + 1];
+    new Random(1).nextBytes(content);
+    try (FakeCluster cluster = new FakeCluster(sessions)) {
+      FileSystem files = cluster.skerry().files();
+      FileWriter writer = files.create("/demo/file", CreateOptions.defaults());
+      writer.write(content);
+      long lastOfOldSession = cluster.files().allocated();
+
+      loseSession(files);
+      writer.close();
+
+      NewChunk first = cluster.files().commits().get(0).getChunks(0);
+      assertTrue(first.getChunk().getLow() > lastOfOldSession, first::toString);
+      try (FileReader reader = files.open("/demo/file")) {
+        assertArrayEquals(content, reader.stream().readAllBytes());
+      }
+    }
+  }
+
+  @Test
+  void whoHasLostChunksWithHisSessionLearnsItBeforeHeWritesMuchMore() throws Exception {
+    try (FakeCluster cluster = new FakeCluster(sessions)) {
+      FileSystem files = cluster.skerry().files();
+      FileWriter writer = files.create("/demo/file", CreateOptions.defaults());
+      writer.write(new byte[3 * CHUNK_BYTES]);
+      loseSession(files);
+
+      var lost = assertThrows(SkerryException.class, () -> writer.write(new byte[3 * CHUNK_BYTES]));
+      assertEquals(ErrorCode.NOT_ALLOCATED, lost.errorCode());
+    }
+  }
+
+  @Test
+  void whatIsGivenUpIsGivenBackAndNothingElse() throws Exception {
+    try (FakeCluster cluster = new FakeCluster()) {
+      FileWriter writer = cluster.skerry().files().create("/demo/file", CreateOptions.defaults());
+      writer.write(new byte[CHUNK_BYTES]);
+      writer.sync();
+      writer.write(new byte[3 * CHUNK_BYTES]);
+      writer.abort();
+
+      await().until(() -> released(cluster).size() >= 3);
+      long committed = cluster.files().commits().get(0).getChunks(0).getChunk().getLow();
+      assertEquals(Set.of(committed + 1, committed + 2, committed + 3), released(cluster));
+    }
+  }
+
+  @Test
+  void theKeyOfAFileThatIsNotMadeIsGivenBack() throws Exception {
+    try (FakeCluster cluster = new FakeCluster()) {
+      cluster
+          .skerry()
+          .files()
+          .create("/demo/file", CreateOptions.defaults().appearingAtCommit())
+          .abort();
+
+      await().until(() -> !cluster.sessions().releases().isEmpty());
+      assertEquals(1, cluster.sessions().releases().get(0).getKeysCount());
+      assertEquals(Set.of(), released(cluster), "its chunk serves the next writer");
+    }
+  }
+
+  private static Set<Long> released(FakeCluster cluster) {
+    return cluster.sessions().releases().stream()
+        .flatMap(request -> request.getChunksList().stream())
+        .map(ChunkId::getLow)
+        .collect(toSet());
+  }
+
+  private void loseSession(FileSystem files) {
+    sessions.expire();
+    await()
+        .until(
+            () -> {
+              files.create("/demo/file", CreateOptions.defaults().overwriting()).abort();
+              return sessions.opened() == 2;
+            });
+  }
+
+  private Set<List<Integer>> told() {
+    return sessions.renewals().get(sessions.renewed() - 1).getUncommittedList().stream()
+        .map(UncommittedCopies::getNodesList)
+        .collect(toSet());
+  }
+}

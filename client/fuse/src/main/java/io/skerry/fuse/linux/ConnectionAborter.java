@@ -1,0 +1,90 @@
+package io.skerry.fuse.linux;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/// The file of the kernel's control file system, `fusectl`, by which a mount's owner ends its
+/// connection: all who wait for an answer get an error. Once opened it means this connection, and
+/// never a later one of the same number.
+final class ConnectionAborter implements AutoCloseable {
+  private static final Path USUAL = Path.of("/sys/fs/fuse/connections");
+
+  // The same on all architectures; the C library has functions for them only since 2022.
+  private static final long FSOPEN = 430;
+  private static final long FSCONFIG = 431;
+  private static final long FSMOUNT = 432;
+  private static final long CLOSE_ON_EXEC = 1;
+  private static final long CREATE = 6;
+
+  private static final MethodHandle SYSCALL =
+      Libc.variadic(
+          "syscall", 1, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG,
+          JAVA_LONG);
+
+  private final Path file;
+  private final Optional<Descriptor> ownMount;
+
+  private ConnectionAborter(Path file, Optional<Descriptor> ownMount) {
+    this.file = file;
+    this.ownMount = ownMount;
+  }
+
+  /// @param connection the minor number of the mount's device
+  /// @throws IOException if `fusectl` is not mounted, as in containers, and this process may not
+  ///   make one for itself
+  static ConnectionAborter of(String connection) throws IOException {
+    if (Files.isDirectory(USUAL.resolve(connection))) {
+      return new ConnectionAborter(USUAL.resolve(connection).resolve("abort"), Optional.empty());
+    }
+    Descriptor mount = unattached();
+    return new ConnectionAborter(
+        Path.of("/proc/self/fd/" + mount.number(), connection, "abort"), Optional.of(mount));
+  }
+
+  /// A mount that is in no folder, and ends with its last descriptor.
+  private static Descriptor unattached() throws IOException {
+    try (Arena arena = Arena.ofConfined();
+        Descriptor wanted =
+            new Descriptor(call(FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC))) {
+      int _ = call(FSCONFIG, wanted.number(), CREATE);
+      return new Descriptor(call(FSMOUNT, wanted.number(), CLOSE_ON_EXEC));
+    }
+  }
+
+  private static int call(long which, long first, long second) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = Libc.state(arena);
+      long result = (long) SYSCALL.invokeExact(state, which, first, second, 0L, 0L, 0L);
+      if (result < 0) {
+        throw Libc.failed("fusectl is not mounted on " + USUAL, Libc.errno(state));
+      }
+      return (int) result;
+    } catch (IOException e) {
+      throw e;
+    } catch (Throwable e) {
+      throw Libc.impossible(e);
+    }
+  }
+
+  /// Whatever is written there aborts. To be opened before this is closed.
+  Path file() {
+    return file;
+  }
+
+  void abort() throws IOException {
+    Files.writeString(file, "1", StandardOpenOption.WRITE);
+  }
+
+  @Override
+  public void close() {
+    ownMount.ifPresent(Descriptor::close);
+  }
+}

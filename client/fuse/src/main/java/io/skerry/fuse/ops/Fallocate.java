@@ -1,0 +1,53 @@
+package io.skerry.fuse.ops;
+
+import io.skerry.client.FileSystem;
+import io.skerry.client.SpaceStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.content.FileAccess;
+import io.skerry.fuse.content.OpenedFile;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseException;
+import io.skerry.fuse.protocol.Operation;
+
+/// What fallocate(2) does. Room is checked and not reserved: every write makes a new chunk, so
+/// nothing that is stored ahead could take it (ADR 0105).
+final class Fallocate {
+  private static final int KEEP_SIZE = 1;
+  private static final int PUNCH_HOLE = 2;
+  private static final int ZERO_RANGE = 0x10;
+
+  private Fallocate() {}
+
+  static void make(OpenedFile file, FileSystem as, Operation.Allocate wanted)
+      throws SkerryException, FuseException {
+    int kind = wanted.mode() & ~KEEP_SIZE;
+    if (kind != 0 && kind != PUNCH_HOLE && kind != ZERO_RANGE) {
+      throw new FuseException(Errno.EOPNOTSUPP, "mode " + wanted.mode() + " of fallocate");
+    }
+    long end = wanted.offset() + wanted.length();
+    if (kind != PUNCH_HOLE) {
+      requireRoom(file, end - Math.max(wanted.offset(), file.size(0)));
+    }
+    if ((wanted.mode() & KEEP_SIZE) == 0) {
+      file.change(as, (files, path) -> files.extend(path, end));
+    }
+    if (kind != 0) {
+      file.change(as, (files, path) -> files.punchHole(path, wanted.offset(), wanted.length()));
+    }
+  }
+
+  private static void requireRoom(OpenedFile file, long bytes)
+      throws SkerryException, FuseException {
+    if (bytes <= 0) {
+      return;
+    }
+    FileAccess access = file.access(/* toWrite= */ true).orElseThrow();
+    SpaceStatus space = access.files().space(access.path());
+    if (space.quotaBytes() != 0 && bytes > space.quotaBytes() - space.contentBytes()) {
+      throw new FuseException(Errno.EDQUOT);
+    }
+    if (bytes > space.contentFreeBytes()) {
+      throw new FuseException(Errno.ENOSPC);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.skerry.fuse.prefetch;
+
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.InodePath;
+import io.skerry.fuse.protocol.FuseException;
+import io.skerry.fuse.tree.Node;
+import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.FileType;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Is told what programs list and open, and asks for what they will want next.
+public final class Prefetcher {
+  private static final int MAX_LISTINGS = 2 * AccessRateTracker.MAX_WIDTH;
+
+  private final NodeTable nodes;
+  private final PrefetchedFiles early;
+  private final boolean wanted;
+  private final AccessPredictor<Directory> forecast = new AccessPredictor<>();
+
+  /// Those that are on their way into the library's memory.
+  private final Map<Directory, CompletableFuture<?>> listings = new ConcurrentHashMap<>();
+
+  /// As one user sees it: nothing is asked for him by what another one has listed.
+  private record Directory(FileSystem as, long inode) {}
+
+  /// @param wanted false: nothing is asked ahead
+  public Prefetcher(NodeTable nodes, PrefetchedFiles early, boolean wanted) {
+    this.nodes = nodes;
+    this.early = early;
+    this.wanted = wanted;
+  }
+
+  /// A program reads a directory from its beginning.
+  public void listing(FileSystem as, Node directory) throws SkerryException, FuseException {
+    if (wanted && CachedFiles.of(as).far(nodes.path(directory))) {
+      forecast.listing(new Directory(as, directory.inode()));
+    }
+  }
+
+  /// It is given an entry.
+  public void listed(FileSystem as, Node directory, FileStatus entry) {
+    if (wanted) {
+      forecast.listed(
+          new Directory(as, directory.inode()), entry.name(), entry.inode(), entry.type());
+    }
+  }
+
+  /// Before a file or a directory is opened for reading. Waits for a listing that is on its way.
+  public void opens(FileSystem as, Node node) throws SkerryException {
+    Optional<Node> parent = wanted ? nodes.parent(node) : Optional.empty();
+    if (parent.isEmpty()) {
+      return;
+    }
+    boolean directory = node.type() == FileType.DIRECTORY;
+    Directory above = new Directory(as, parent.get().inode());
+    for (ListingScan.Entry next :
+        forecast.opens(above, node.inode(), node.type(), System.nanoTime())) {
+      String path = nodes.path(parent.get(), next.name());
+      if (directory) {
+        list(new Directory(as, next.inode()), InodePath.of(path, next.inode()));
+      } else {
+        early.begin(
+            as, path, nodes.ofInode(next.inode()).map(it -> it.pages().version()).orElse(0L));
+      }
+    }
+    if (directory) {
+      Optional.ofNullable(listings.get(new Directory(as, node.inode())))
+          .ifPresent(CompletableFuture::join);
+    }
+  }
+
+  private void list(Directory directory, String path) {
+    CompletableFuture<Optional<Void>> done = PrefetchedFiles.promise();
+    if (listings.size() >= MAX_LISTINGS || listings.putIfAbsent(directory, done) != null) {
+      return;
+    }
+    Runnable list =
+        () -> {
+          try {
+            var _ = directory.as().list(path);
+          } catch (SkerryException | IllegalStateException e) {
+            // The program hears why if it gets there.
+          } finally {
+            var _ = listings.remove(directory);
+            done.complete(Optional.empty());
+          }
+        };
+    Thread.ofVirtual().name("list-ahead").start(list);
+  }
+}

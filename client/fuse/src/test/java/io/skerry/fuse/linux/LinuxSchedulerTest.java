@@ -1,0 +1,70 @@
+package io.skerry.fuse.linux;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Against the kernel.
+@EnabledOnOs(OS.LINUX)
+final class LinuxSchedulerTest {
+  private final LinuxScheduler scheduler = new LinuxScheduler();
+
+  @Test
+  void thisThreadRunsWhateverItsName() throws IOException {
+    Path self = Path.of("/proc/thread-self").toRealPath();
+    int thread = Integer.parseInt(String.valueOf(self.getFileName()));
+    String name = Files.readString(self.resolve("comm")).strip();
+    Files.writeString(self.resolve("comm"), "a) S (b");
+    try {
+      assertTrue(scheduler.runnable(thread));
+      assertTrue(scheduler.ranNanos(thread) > 0);
+    } finally {
+      Files.writeString(self.resolve("comm"), name);
+    }
+  }
+
+  @Test
+  void javasFirstThreadSleepsAndOneThatIsGoneDoesNotRun() {
+    assertFalse(scheduler.runnable((int) ProcessHandle.current().pid()));
+    assertFalse(scheduler.runnable(Integer.MAX_VALUE));
+    assertEquals(0, scheduler.ranNanos(Integer.MAX_VALUE));
+  }
+
+  @Test
+  void aThreadThatIsHiddenMayBeWaiting(@TempDir Path empty) {
+    assertTrue(new LinuxScheduler(empty).runnable((int) ProcessHandle.current().pid()));
+  }
+
+  @Test
+  void threadsAreShownOnlyWithTheirTimesAndOurNumbers(@TempDir Path proc) throws IOException {
+    assertTrue(scheduler.showsThreads());
+    LinuxScheduler other = new LinuxScheduler(proc);
+    assertFalse(other.showsThreads());
+    String own = Long.toString(ProcessHandle.current().pid());
+    Path times = Files.createDirectories(proc.resolve(own, "task", own)).resolve("schedstat");
+    Path self = Files.createSymbolicLink(proc.resolve("self"), Path.of(own));
+    assertFalse(other.showsThreads());
+    Files.writeString(times, "5 0 1");
+    assertTrue(other.showsThreads());
+    Files.delete(self);
+    Files.createSymbolicLink(self, Files.createDirectory(proc.resolve('1' + own)));
+    assertFalse(other.showsThreads());
+  }
+
+  @Test
+  void ticksFollowJavasClock() {
+    long before = System.nanoTime();
+    long ticks = scheduler.tickNanos();
+
+    assertTrue(ticks > before - TimeUnit.SECONDS.toNanos(10) && ticks <= System.nanoTime());
+  }
+}

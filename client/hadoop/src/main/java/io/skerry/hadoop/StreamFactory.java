@@ -1,0 +1,106 @@
+package io.skerry.hadoop;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileSystem;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import java.io.IOException;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.PathIOException;
+
+/// Opens the content of files, for reading, as new files and for appending.
+final class StreamFactory {
+  private static final int DIRECTORY_MODE = 0777;
+  private static final int READ_BY_OTHERS = 044;
+  private static final int TRIES = 4;
+
+  private final SkerryFileSystem owner;
+  private final FileSystem files;
+
+  StreamFactory(SkerryFileSystem owner, FileSystem files) {
+    this.owner = owner;
+    this.files = files;
+  }
+
+  FSDataInputStream open(String path, ReadPolicy policy) throws IOException {
+    FileReader reader = HadoopExceptions.finding(() -> files.open(path));
+    return new FSDataInputStream(new SkerryInputStream(owner, reader, policy, owner.bytesMoved()));
+  }
+
+  /// How a file is made.
+  ///
+  /// @param overwrite an existing file is replaced, all at once and at the first commit
+  /// @param parents that are missing are made, too
+  /// @param umask taken from the mode, and from that of parents
+  record Creation(int mode, int umask, boolean overwrite, boolean parents) {}
+
+  FSDataOutputStream create(String path, Creation how) throws IOException {
+    CreateOptions fresh =
+        CreateOptions.defaults().withMode(how.mode() & ~how.umask()).failingIfRemoved();
+    CreateOptions options = how.overwrite() ? fresh.overwriting() : fresh;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return made(path, options);
+      } catch (SkerryException e) {
+        // Parents that were just made may have been removed by another job's cleaning up.
+        if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents() || attempt == TRIES) {
+          throw HadoopExceptions.ofMaking(e);
+        }
+      }
+      try {
+        files.makeDirectories(parent(path), DIRECTORY_MODE, how.umask());
+      } catch (SkerryException e) {
+        throw HadoopExceptions.ofMaking(e);
+      }
+    }
+  }
+
+  /// A file that is there stays, unless more may read it than shall read the new content: then it
+  /// goes first, as always in HDFS, and with it its owner and its key.
+  private FSDataOutputStream made(String path, CreateOptions options) throws IOException {
+    for (int i = 0; i < TRIES; i++) {
+      FileWriter writer = files.create(path, options);
+      int mode = writer.status().mode();
+      int beyond = mode & READ_BY_OTHERS & ~options.mode();
+      if (beyond == 0) {
+        return written(writer, 0);
+      }
+      writer.abort();
+      try {
+        if (files.stat(path).isSymbolicLink()) {
+          files.setMode(path, mode & ~beyond); // the link stays, and so must what it leads to
+        } else {
+          files.delete(path);
+        }
+      } catch (SkerryException e) {
+        if (!HadoopExceptions.missing(e)) {
+          throw e;
+        }
+      }
+    }
+    throw new PathIOException(path, "somebody keeps making it with a mode that lets more read");
+  }
+
+  private static String parent(String path) {
+    int slash = path.lastIndexOf('/');
+    return slash <= 0 ? "/" : path.substring(0, slash);
+  }
+
+  FSDataOutputStream append(String path) throws IOException {
+    CreateOptions options =
+        CreateOptions.defaults().appending().withoutCreating().failingIfRemoved();
+    FileWriter writer = HadoopExceptions.finding(() -> files.create(path, options));
+    return written(writer, writer.status().size());
+  }
+
+  private FSDataOutputStream written(FileWriter writer, long position) throws IOException {
+    SkerryOutputStream stream = new SkerryOutputStream(owner, writer);
+    if (writer.status().size() == position) { // else it replaces a file, which stays until a commit
+      owner.writing().add(stream);
+    }
+    return new FSDataOutputStream(stream, owner.bytesMoved(), position);
+  }
+}

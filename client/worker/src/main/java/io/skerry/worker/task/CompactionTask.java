@@ -1,0 +1,158 @@
+package io.skerry.worker.task;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.content.WriteHandle;
+import io.skerry.client.internal.crypto.PlaintextRange;
+import io.skerry.client.internal.crypto.UnreadableBlockException;
+import io.skerry.client.internal.layout.ExtentPage;
+import io.skerry.client.internal.layout.FileRange;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.path.StartInode;
+import io.skerry.client.internal.read.RangeFetch;
+import io.skerry.client.internal.write.ChunkPreallocator;
+import io.skerry.client.internal.write.PendingChunk;
+import io.skerry.proto.rpc.CompactTask;
+import io.skerry.proto.rpc.Extent;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.ReplaceExtentsRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/// Writes a stretch of a file again as one chunk, by what a worker's task brings along: reads like
+/// any reader, seals and sends like any writer, and never holds more than one chunk.
+final class CompactionTask {
+  private static final long MEMORY_WAIT_MILLIS = 10_000;
+
+  /// Small extents are a call each.
+  private static final int FETCHES = 16;
+
+  private final DataContext context;
+  private final CompactTask task;
+  private final RemotePath path;
+  private final long start;
+  private final long end;
+
+  CompactionTask(DataContext context, CompactTask task) throws SkerryException {
+    this.context = context;
+    this.task = task;
+    OpenFileReply content = task.getContent();
+    StartInode inode = new StartInode(content.getAttributes().getInode());
+    this.path = new RemotePath(task.getNamespace(), List.of(), Optional.of(inode));
+    if (content.getExtentsCount() == 0 || task.getTarget().getKeysCount() != 1) {
+      throw unusable("the server sent a task without extents or key");
+    }
+    Extent last = content.getExtents(content.getExtentsCount() - 1);
+    this.start = content.getExtents(0).getOffset();
+    this.end = last.getOffset() + last.getLength();
+  }
+
+  /// Bytes of the stretch.
+  long bytes() {
+    return end - start;
+  }
+
+  /// Makes the chunk durable.
+  ///
+  /// @return what puts it into the file's place, without group and number
+  ReplaceExtentsRequest write() throws SkerryException, InterruptedException {
+    try {
+      return request(chunk());
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ROLE_REFUSED) {
+        throw e;
+      }
+      // Another writer would get another chunk; a worker gets another task.
+      SkerryException few = unusable("too few storage nodes took the data");
+      few.addSuppressed(e);
+      throw few;
+    }
+  }
+
+  private NewChunk chunk() throws SkerryException, InterruptedException {
+    WriteHandle handle =
+        WriteHandle.unnamed(
+                task.getTarget().getKeys(0),
+                LocatedChunk.of(task.getTarget().getGrantsList(), task.getTarget().getNodesList()),
+                task.getTarget())
+            .waitingForAll(); // as many copies as before, and no hurry
+    ChunkPreallocator supply = new ChunkPreallocator(context, path, handle);
+    PendingChunk chunk = new PendingChunk(context, path, handle, supply, start);
+    boolean complete = false;
+    try {
+      copyTo(chunk);
+      if (task.getContent().getAttributes().getSize() <= handle.inlineBytes()) {
+        chunk.endInline();
+      }
+      complete = true;
+    } finally {
+      if (!complete) {
+        chunk.abandon();
+      }
+    }
+    return chunk.settle();
+  }
+
+  private ReplaceExtentsRequest request(NewChunk chunk) {
+    return ReplaceExtentsRequest.newBuilder()
+        .setNamespace(task.getNamespace())
+        .setInode(task.getContent().getAttributes().getInode())
+        .addAllExtents(task.getContent().getExtentsList())
+        .setKey(task.getTarget().getKeys(0).getId())
+        .setChunk(chunk)
+        .build();
+  }
+
+  private void copyTo(PendingChunk chunk) throws SkerryException, InterruptedException {
+    ExtentPage page = ExtentPage.of(path, task.getContent(), start);
+    byte[] piece = new byte[FileRange.MAX_BYTES];
+    Deque<RangeFetch> fetches = new ArrayDeque<>();
+    try {
+      long planned = start;
+      for (long done = start; done < end; ) {
+        while (planned < end && fetches.size() < FETCHES) {
+          FileRange range = FileRange.plan(page, planned, end - planned);
+          fetches.add(RangeFetch.start(range, context));
+          planned += range.length();
+        }
+        RangeFetch fetch = fetches.remove();
+        PlaintextRange plain = read(fetch);
+        plain.copy(0, piece, 0, plain.length());
+        append(chunk, piece, plain.length());
+        done += plain.length();
+        plain.release(context.ranges());
+      }
+    } finally {
+      fetches.forEach(RangeFetch::cancel);
+    }
+  }
+
+  private PlaintextRange read(RangeFetch fetch) throws SkerryException, InterruptedException {
+    try {
+      return fetch
+          .plain()
+          .orElseThrow(() -> unusable("no copy can be read (" + fetch.failures() + ')'));
+    } catch (UnreadableBlockException e) {
+      throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void append(PendingChunk chunk, byte[] bytes, int count)
+      throws SkerryException, InterruptedException {
+    for (int at = 0; at < count; ) {
+      if (chunk.full() && !(chunk.growable() && chunk.growFullyWithin(MEMORY_WAIT_MILLIS))) {
+        throw unusable("there is no memory for a chunk of " + bytes() + " bytes");
+      }
+      at += chunk.append(bytes, at, count - at);
+    }
+  }
+
+  private SkerryException unusable(String reason) {
+    return new SkerryException(ErrorCode.UNAVAILABLE, path.toString(), path + ": " + reason);
+  }
+}

@@ -1,0 +1,181 @@
+package io.skerry.worker.task;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileWriter;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.fake.FakeCluster;
+import io.skerry.client.fake.FakeFiles;
+import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkId;
+import io.skerry.proto.rpc.CodeTask;
+import io.skerry.proto.rpc.MemberMac;
+import io.skerry.proto.rpc.NewChunk;
+import io.skerry.proto.rpc.NodeAddress;
+import io.skerry.proto.types.ErasureScheme;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// P6: a chunk in three copies becomes nine fragments, and no single node decides what these hold.
+@Timeout(60)
+final class P6ErasureCodingTaskTest {
+  private static final String PATH = "/demo/file";
+  private static final ErasureScheme CODING = new ErasureScheme(6, 3);
+  private static final int FIRST_SHARD = 1_000;
+
+  /// Fragment n lies on node n + 1.
+  private static final List<ChunkGrant> SHARDS =
+      IntStream.range(0, CODING.shards())
+          .mapToObj(
+              n -> grant(ChunkId.newBuilder().setHigh(1).setLow(FIRST_SHARD + n).build(), n + 1))
+          .toList();
+
+  private final FakeCluster cluster = new FakeCluster();
+  private final byte[] content = new byte[ErasureScheme.MIN_CHUNK_BYTES];
+
+  P6ErasureCodingTaskTest() throws Exception {
+    new Random(1).nextBytes(content);
+    cluster.files().longChunks();
+    CreateOptions options = CreateOptions.defaults().withAllReceipts();
+    try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
+      writer.write(content);
+    }
+    while (cluster.storages().size() < CODING.shards()) {
+      cluster.addStorage();
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static ChunkGrant grant(ChunkId chunk, int... nodes) {
+    ChunkGrant.Builder grant = ChunkGrant.newBuilder().setChunk(chunk);
+    IntStream.of(nodes).forEach(node -> grant.addMembers(MemberMac.newBuilder().setNode(node)));
+    return grant.build();
+  }
+
+  private void mood(Mood mood, int... nodes) {
+    IntStream.of(nodes).forEach(node -> cluster.storages().get(node - 1).mood(mood));
+  }
+
+  /// @param members that have the copies; of 1, 2 and 3 the lower ones are asked first
+  private void code(int... members) throws SkerryException {
+    NewChunk chunk = cluster.files().commits().get(0).getChunks(0);
+    CodeTask.Builder task =
+        CodeTask.newBuilder()
+            .setSource(grant(chunk.getChunk(), members))
+            .setLength(chunk.getLength())
+            .setChecksum(chunk.getReceipts(0).getChecksum())
+            .setBlockBytes(FakeFiles.BLOCK_BYTES)
+            .setData(CODING.data())
+            .setParity(CODING.parity())
+            .addAllFragments(SHARDS)
+            .addAllWritten(SHARDS);
+    for (NodeAddress node : cluster.files().nodes()) {
+      task.addNodes(
+          node.toBuilder().setUp(node.getNode() == 1).setSite(node.getNode() == 3 ? "far" : ""));
+    }
+    cluster.tasks().give(task.build());
+    assertEquals(WorkerTasks.Result.CODED, new WorkerTasks(cluster.skerry()).step(1).result());
+  }
+
+  private byte[] readShards() throws IOException {
+    try (FileReader reader = openShards()) {
+      return reader.stream().readAllBytes();
+    }
+  }
+
+  private byte[] readShards(int length) throws IOException {
+    try (FileReader reader = openShards()) {
+      byte[] first = new byte[length];
+      reader.read(0, first, 0, length);
+      return first;
+    }
+  }
+
+  private FileReader openShards() throws IOException {
+    cluster
+        .files()
+        .answerOpens(
+            reply -> {
+              reply
+                  .addCodedBuilder()
+                  .setChunk(reply.getGrantsBuilder(0).clearMembers().getChunk())
+                  .setFirst(SHARDS.get(0).getChunk())
+                  .setData(CODING.data())
+                  .setParity(CODING.parity());
+              return reply.addAllGrants(SHARDS);
+            });
+    return cluster.skerry().files().open(PATH);
+  }
+
+  @Test
+  void theOnlyCopyBecomesNineFragmentsOfWhichThreeMayBeLost() throws IOException {
+    code(2);
+
+    assertArrayEquals(content, readShards());
+    mood(Mood.FAILING, 1, 4, 6);
+    assertArrayEquals(content, readShards());
+    mood(Mood.WELL, 4);
+    mood(Mood.FAILING, 7);
+    assertArrayEquals(content, readShards());
+  }
+
+  @Test
+  void fragmentsThatHangGetSpareOnesBesideThem() throws IOException {
+    code(2);
+    mood(Mood.FAILING, 1);
+    mood(Mood.SILENT, 7, 8);
+
+    assertArrayEquals(Arrays.copyOf(content, 10), readShards(10));
+
+    assertTrue(cluster.skerry().statistics().hedgedReads() >= 2);
+  }
+
+  @Test
+  void aSlowFragmentIsStillTakenWhenItsSparesFail() throws IOException {
+    code(2);
+    mood(Mood.FAILING, 1, 8, 9);
+    mood(Mood.SLOW, 2);
+
+    assertArrayEquals(Arrays.copyOf(content, 10), readShards(10));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aForgeryWithTheRightChecksumIsOutvoted(int forger) throws IOException {
+    cluster.storages().get(forger - 1).forge();
+
+    code(1, 2, 3);
+
+    assertArrayEquals(content, readShards());
+  }
+
+  @Test
+  void copiesStayUnlessTwoAgree() {
+    cluster.storages().get(0).forge();
+
+    String differ = String.valueOf(assertThrows(SkerryException.class, () -> code(1, 2)));
+    String alone = String.valueOf(assertThrows(SkerryException.class, () -> code(1, 4)));
+
+    assertTrue(differ.contains("s1") && differ.contains("s2"), differ);
+    assertTrue(alone.contains("stays in copies"), alone);
+    assertEquals(0, cluster.tasks().coded());
+  }
+}

@@ -1,0 +1,76 @@
+package io.skerry.metadata.backup;
+
+import io.skerry.proto.types.FormatLevel;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.zip.CRC32C;
+
+/// What a backup says in clear: whose it is, and the key of its other parts, wrapped by the master
+/// key.
+///
+/// @param id by which the cluster holds data for it
+@SuppressWarnings("ArrayRecordComponent") // handed over, not changed
+public record BackupHeader(
+    long id, String cluster, long incarnation, int dataGroups, long atMillis, byte[] wrappedKey) {
+  private static final long MAGIC = 0x534b455252594255L; // "SKERRYBU"
+  private static final int VERSION = 2;
+  private static final int MAX_KEY_BYTES = 1_024;
+
+  /// The first part of the backup.
+  byte[] encoded() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      out.writeLong(MAGIC);
+      out.writeInt(VERSION);
+      out.writeLong(id);
+      out.writeUTF(cluster);
+      out.writeLong(incarnation);
+      out.writeInt(dataGroups);
+      out.writeLong(atMillis);
+      out.writeInt(wrappedKey.length);
+      out.write(wrappedKey);
+      out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+    } catch (IOException e) {
+      throw new IllegalStateException("writing to memory failed", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /// Reads the first part.
+  ///
+  /// @throws IOException if it is none, with a message for a person
+  static BackupHeader decode(byte[] part) throws IOException {
+    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(part))) {
+      if (in.readLong() != MAGIC) {
+        throw new IOException("this is no backup of Skerry");
+      }
+      if (in.readInt() != VERSION) {
+        throw new IOException(FormatLevel.incompatibleData("it"));
+      }
+      long id = in.readLong();
+      String cluster = in.readUTF();
+      long incarnation = in.readLong();
+      int dataGroups = in.readInt();
+      long atMillis = in.readLong();
+      int length = in.readInt();
+      if (length < 0 || length > MAX_KEY_BYTES) {
+        throw new IOException("its beginning is damaged");
+      }
+      byte[] wrappedKey = in.readNBytes(length);
+      int read = part.length - in.available();
+      if (in.readInt() != checksum(part, read) || in.available() != 0) {
+        throw new IOException("its beginning is damaged");
+      }
+      return new BackupHeader(id, cluster, incarnation, dataGroups, atMillis, wrappedKey);
+    }
+  }
+
+  private static int checksum(byte[] bytes, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,86 @@
+package io.skerry.metadata.backup;
+
+import io.skerry.metadata.command.keys.RewrapFileKeys;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Makes groups fit together that have ended each at a moment of its own (ADR 0077). In a backup
+/// group 0 is the newest and knows whatever the others rest on; here it may have to learn from
+/// them.
+public final class RecoveredRows {
+  /// Files may belong to people that group 0 has not heard of: nobody else gets their numbers.
+  private static final int ACCOUNTS_GAP = 100;
+
+  private RecoveredRows() {}
+
+  /// Gives group 0 back what a data group had adopted from a later state of it.
+  public static void catchUp(Overlay root, List<? extends StateReader> data) {
+    long own = version(root);
+    List<StateReader> ahead = new ArrayList<>(data);
+    ahead.removeIf(group -> version(group) <= own);
+    ahead.sort(Comparator.comparingLong(RecoveredRows::version));
+    for (StateReader group : ahead) {
+      root.put(new MapVersion(version(group)));
+      group.get(ClusterIdentity.only()).ifPresent(root::put);
+      for (Node node : group.scan(Node.all(), Integer.MAX_VALUE)) {
+        put(root, node, Counter.Kind.NODE, node.id());
+      }
+      for (PlacementGroup members : group.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+        put(root, members, Counter.Kind.PLACEMENT_GROUP, members.id());
+      }
+      group.scan(Namespace.all(), Integer.MAX_VALUE).forEach(newer -> take(root, newer));
+    }
+    root.add(Counter.Kind.UID, 0, ACCOUNTS_GAP);
+    root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
+  }
+
+  /// Marks as destroyed the versions of a namespace's key that its files may need and group 0 has
+  /// dropped: rotations and backups would wait for them for ever.
+  ///
+  /// @return whether there were any
+  public static boolean giveUpKeys(Overlay root, StateReader data, Namespace namespace) {
+    List<Integer> lacked = RewrapFileKeys.lackedKeys(root, data, namespace);
+    lacked.forEach(version -> root.put(new RetiredKey(namespace.id(), version, new byte[0])));
+    return !lacked.isEmpty();
+  }
+
+  private static void take(Overlay root, Namespace newer) {
+    root.get(newer.key())
+        .filter(known -> known.keyVersion() < newer.keyVersion())
+        .ifPresent(
+            known -> root.put(new RetiredKey(known.id(), known.keyVersion(), known.wrappedKey())));
+    if (newer.erased()) {
+      root.scan(RetiredKey.of(newer.id()), Integer.MAX_VALUE)
+          .forEach(key -> root.put(new RetiredKey(key.namespace(), key.version(), new byte[0])));
+    }
+    // The same key may be under a later master key there than all else is here.
+    Namespace fitting =
+        root.get(newer.key())
+            .filter(known -> known.keyVersion() == newer.keyVersion() && !newer.erased())
+            .map(known -> newer.withKey(known.wrappedKey(), known.keyVersion()))
+            .orElse(newer);
+    put(root, fitting, Counter.Kind.NAMESPACE, newer.id());
+  }
+
+  private static void put(Overlay root, Row row, Counter.Kind numbers, int id) {
+    root.put(row);
+    if (root.get(Counter.key(numbers, 0)).map(Counter::last).orElse(0L) < id) {
+      root.put(new Counter(numbers, 0, id));
+    }
+  }
+
+  private static long version(StateReader group) {
+    return group.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
+  }
+}

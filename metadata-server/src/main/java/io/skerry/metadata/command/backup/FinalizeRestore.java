@@ -1,0 +1,29 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.ClusterIdentity.Older;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+
+/// An administrator is content with what was restored: chunks of the cluster's former life that no
+/// row knows may be deleted. Backups that know them are of no use afterwards.
+public record FinalizeRestore(Caller caller) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    if (cluster.older() == Older.NONE) {
+      throw new RejectedException(
+          ErrorCode.NOT_PERMITTED, "This cluster was not restored from a backup");
+    }
+    state.put(cluster.with(Older.MAY_GO));
+    MapVersions.bump(state);
+    return Outcome.done();
+  }
+}

@@ -1,0 +1,39 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.BackupPins;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import java.util.List;
+
+/// Chunks that no backup needs any more become garbage. Decided here, whatever the caller believes
+/// to know. Outcome: how many they were.
+public record ReleaseRetainedChunks(long nowMillis, List<RetainedChunk> chunks) implements Command {
+  /// Chunks of one command; each costs a handful of rows.
+  public static final int MAX_CHUNKS = 1_000;
+
+  public ReleaseRetainedChunks {
+    chunks = List.copyOf(chunks);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) {
+    BackupPins holds = state.get(BackupPins.only()).orElse(BackupPins.NONE);
+    long released = 0;
+    for (RetainedChunk held : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
+      if (state.get(held.key()).isPresent() && !holds.need(held)) {
+        Chunk chunk = state.get(Chunk.key(held.chunk())).orElseThrow();
+        state.delete(held.key());
+        state.delete(chunk.key());
+        state.add(Counter.Kind.HELD_BYTES, 0, -chunk.length());
+        ErasureCodedChunks.discard(state, chunk, nowMillis + state.holds().lifeMillis());
+        released++;
+      }
+    }
+    return Outcome.done(released);
+  }
+}

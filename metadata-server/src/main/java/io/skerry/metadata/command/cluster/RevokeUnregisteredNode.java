@@ -1,0 +1,65 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Takes back the join tokens of a server that has never reported. If one was used, the server is
+/// written down as removed, so that its certificate opens nothing (ADR 0098). Outcome: 1 in that
+/// case, otherwise 0.
+public record RevokeUnregisteredNode(String name) implements Command {
+  /// Those of some tokens that are for servers of which there is no row.
+  public static List<Token> among(StateReader state, List<Token> tokens) {
+    List<Token> servers = tokens.stream().filter(token -> token.role().server()).toList();
+    if (servers.isEmpty()) {
+      return servers;
+    }
+    Set<String> known = new TreeSet<>();
+    state.scan(Node.all(), Integer.MAX_VALUE).forEach(node -> known.add(node.name()));
+    state.scan(Peer.all(), Integer.MAX_VALUE).forEach(peer -> known.add(peer.name()));
+    return servers.stream().filter(token -> !known.contains(token.name())).toList();
+  }
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    List<Token> tokens =
+        among(state, state.scan(Token.all(), Integer.MAX_VALUE)).stream()
+            .filter(token -> token.name().equals(name))
+            .toList();
+    if (tokens.isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.NOT_FOUND,
+          "No server \"%s\" and no join token for one: nothing was revoked; see: skerry node list"
+              .formatted(name));
+    }
+    tokens.forEach(token -> state.delete(token.key()));
+    List<Token> used = tokens.stream().filter(token -> token.use().isPresent()).toList();
+    if (used.isEmpty()) {
+      return Outcome.done(0L);
+    }
+    // Either row keeps the name from all roles; only that of a metadata server shuts Raft, too.
+    if (used.stream().anyMatch(token -> token.role() == Role.METADATA)) {
+      RegisterPeer.requireFounders(state.scan(Peer.all(), 1));
+      state.put(new Peer(name, used.getFirst().place(), "", "", Peer.State.REMOVED));
+    } else {
+      Token token = used.getFirst();
+      int id = (int) state.next(Counter.Kind.NODE, 0);
+      Node node = new Node(id, name, token.role(), token.place(), "", false, new Node.Space(0, 0));
+      state.put(node.withDuty(Node.Duty.REMOVED));
+    }
+    MapVersions.bump(state);
+    return Outcome.done(1L);
+  }
+}

@@ -1,0 +1,82 @@
+package io.skerry.metadata.command.cluster;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.placement.Stripes;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.SiteRules;
+import io.skerry.metadata.rules.cluster.StorageNodes;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.SiteReplicas;
+import java.util.List;
+
+/// Drains a storage node, or takes that and its maintenance back. A drain that could never end is
+/// refused. Outcome: its id.
+public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    if (duty == Node.Duty.REMOVED) {
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Removing is another command");
+    }
+    Node known = StorageNodes.require(state, node);
+    boolean serves = duty == Node.Duty.SERVING;
+    Node changed = known.withDuty(duty).awayUntil(serves ? 0 : known.awayUntilMillis());
+    if (known.equals(changed)) {
+      return Outcome.done((long) node);
+    }
+    if (duty == Node.Duty.DRAINING) {
+      requireOthersAtSite(state, known);
+      requireOthers(state, known);
+    }
+    state.put(changed);
+    MapVersions.bump(state);
+    return Outcome.done((long) node);
+  }
+
+  private static void requireOthers(Overlay state, Node node) throws RejectedException {
+    long others =
+        state.clusterMap().nodes().stream()
+            .filter(other -> other.id() != node.id() && other.takesData())
+            .count();
+    int replicas =
+        StorageNodes.groupsOf(state, node.id()).stream()
+            .mapToInt(PlacementGroup::replicas)
+            .max()
+            .orElse(0);
+    if (others < replicas) {
+      throw new RejectedException(
+          ErrorCode.NOT_PERMITTED,
+          "Node %s cannot be drained: %d copies need %d other storage nodes, there are %d; add one"
+              .formatted(node.name(), replicas, replicas, others));
+    }
+    for (List<PlacementGroup> stripe : Stripes.of(state.clusterMap().groups())) {
+      if (others < stripe.size()
+          && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
+        throw new RejectedException(
+            ErrorCode.NOT_PERMITTED,
+            ("Node %s cannot be drained: %d fragments need as many others, there are %d; add one,"
+                    + " or end that coding and see: skerry namespace recode --help")
+                .formatted(node.name(), stripe.size(), others));
+      }
+    }
+  }
+
+  private static void requireOthersAtSite(Overlay state, Node node) throws RejectedException {
+    String site = node.place().site();
+    long others = SiteRules.nodesAt(state, site) - (node.takesData() ? 1 : 0);
+    for (PlacementGroup group : StorageNodes.groupsOf(state, node.id())) {
+      SiteReplicas wanted = group.bound().map(SiteErasureCoding::shares).orElse(group.sites());
+      if (others < wanted.at(site)) {
+        throw new RejectedException(
+            ErrorCode.NOT_PERMITTED,
+            "Node %s cannot be drained: it has %s that are bound to %s; add a node at %s"
+                .formatted(node.name(), group.striped() ? "fragments" : "contents", wanted, site));
+      }
+    }
+  }
+}

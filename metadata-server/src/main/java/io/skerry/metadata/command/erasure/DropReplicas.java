@@ -1,0 +1,49 @@
+package io.skerry.metadata.command.erasure;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.BackupPins;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.GarbageRows;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.Optional;
+
+/// Copies of chunks that lie in fragments, too, become garbage once no backup needs them any more.
+/// Decided here, whatever the caller believes to know. Outcome: how many chunks they were of.
+public record DropReplicas(long notBeforeMillis, List<ChunkId> chunks) implements Command {
+  /// Chunks of one command; each costs a handful of rows.
+  public static final int MAX_CHUNKS = 1_000;
+
+  public DropReplicas {
+    chunks = List.copyOf(chunks);
+  }
+
+  /// Whether copies were kept for backups that have all ended, and no fragment is missing (P6).
+  public static boolean due(StateReader state, Chunk chunk) {
+    if (chunk.coded().isEmpty() || chunk.placeless()) {
+      return false;
+    }
+    RetainedChunk replicas = new RetainedChunk(chunk.coded().get().backup(), chunk.id());
+    return !state.get(BackupPins.only()).orElse(BackupPins.NONE).need(replicas)
+        && ErasureCodedChunks.whole(state, chunk);
+  }
+
+  @Override
+  public Outcome decide(Overlay state) {
+    long dropped = 0;
+    for (ChunkId id : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
+      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> due(state, row));
+      if (chunk.isPresent()) {
+        state.put(chunk.get().withShards(chunk.get().coded().get(), /* copies= */ false));
+        GarbageRows.discard(state, chunk.get(), notBeforeMillis);
+        dropped++;
+      }
+    }
+    return Outcome.done(dropped);
+  }
+}

@@ -1,0 +1,28 @@
+package io.skerry.metadata.command.erasure;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Stripes;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.List;
+
+/// Closes the stripes that no namespace wants any more, and opens those that one wants again (ADR
+/// 0144).
+public record ReconcileStripes() implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    List<PlacementGroup> changed =
+        Stripes.reviewed(
+            state.scan(PlacementGroup.all(), Integer.MAX_VALUE),
+            state.scan(Namespace.all(), Integer.MAX_VALUE));
+    changed.forEach(state::put);
+    if (!changed.isEmpty()) {
+      MapVersions.bump(state);
+    }
+    return Outcome.done();
+  }
+}

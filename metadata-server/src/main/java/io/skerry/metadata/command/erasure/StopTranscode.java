@@ -1,0 +1,22 @@
+package io.skerry.metadata.command.erasure;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+
+/// What a namespace still has in fragments of former codings stays so. Outcome: the bytes that were
+/// left at the last count.
+public record StopTranscode(Caller caller, Transcode transcode) implements Command {
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    long left = transcode.bytesLeft(state);
+    if (left != 0) {
+      transcode.leave(state, 0);
+    }
+    return Outcome.done(left);
+  }
+}

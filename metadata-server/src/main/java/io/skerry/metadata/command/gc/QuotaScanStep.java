@@ -1,0 +1,35 @@
+package io.skerry.metadata.command.gc;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.rules.quota.QuotaScanWalk;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.List;
+
+/// Counts some more of a large directory that has got its first quota. Outcome: 1 if there is more
+/// to do, otherwise 0.
+///
+/// @param maxRows inodes and extents to look at, about
+public record QuotaScanStep(int namespace, int maxRows) implements Command {
+
+  @Override
+  public Outcome decide(Overlay state) throws RejectedException {
+    List<QuotaScan> next = state.scan(QuotaScan.of(namespace), maxRows);
+    if (next.isEmpty()) {
+      state.delete(Counter.key(Counter.Kind.RECOUNTED, namespace));
+      return Outcome.done(0L);
+    }
+    QuotaScanWalk walk =
+        new QuotaScanWalk(state, QuotaScanWalk.scannedDirectory(state, namespace), maxRows);
+    for (QuotaScan row : next) {
+      state.delete(row.key());
+      if (!walk.resume(row)) {
+        break;
+      }
+    }
+    return Outcome.done(1L);
+  }
+}

@@ -1,0 +1,124 @@
+package io.skerry.metadata.fsck;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Whether a chunk can be read, as far as the rows say. No storage node is asked.
+///
+/// @param without nodes that count as down
+record ChunkAvailability(StateReader state, Set<Integer> without) {
+  /// What is wrong with a chunk.
+  enum Kind {
+    /// Only members that are being replaced are up, and no row says whether they have it.
+    UNSURE,
+    /// It lies on nodes that are down.
+    AWAY,
+    /// No good copy is known.
+    LOST,
+    /// Fragments are missing, and its copies have waited for them. No reader is sent there.
+    FORMER,
+    /// Nobody can open its key.
+    ERASED
+  }
+
+  /// @param nodes that may have it, or whose return would help
+  record Trouble(Kind kind, List<Node> nodes) {}
+
+  /// Of its bytes; empty if they can be had.
+  List<Trouble> troubles(Chunk chunk) {
+    if (chunk.inline() || enough(chunk, copy -> copy.sure() && copy.up())) {
+      return List.of();
+    }
+    if (enough(chunk, Copy::up)) {
+      return List.of(new Trouble(Kind.UNSURE, nodes(chunk, copy -> copy.up() && !copy.sure())));
+    }
+    List<Trouble> troubles = new ArrayList<>();
+    if (enough(chunk, copy -> true)) {
+      troubles.add(new Trouble(Kind.AWAY, nodes(chunk, copy -> !copy.up())));
+    }
+    List<Node> former = formerHolders(chunk);
+    if (!former.isEmpty()) {
+      troubles.add(new Trouble(Kind.FORMER, former));
+    }
+    return troubles.isEmpty() ? List.of(new Trouble(Kind.LOST, List.of())) : troubles;
+  }
+
+  /// Who had a chunk before it was cut into fragments, and has not deleted it yet.
+  private List<Node> formerHolders(Chunk chunk) {
+    return state.get(Garbage.key(chunk.id())).filter(row -> chunk.placeless()).stream()
+        .flatMap(row -> row.nodes().stream())
+        .flatMap(id -> state.get(Node.key(id)).stream())
+        .filter(node -> node.duty() != Node.Duty.REMOVED)
+        .toList();
+  }
+
+  /// Of a chunk or of one of its fragments.
+  private record Copy(Node node, boolean up, boolean sure) {}
+
+  private boolean enough(Chunk chunk, Predicate<Copy> counts) {
+    return replicas(chunk).anyMatch(counts)
+        || (chunk.coded().isPresent()
+            && shards(chunk).filter(part -> replicas(part).anyMatch(counts)).count()
+                >= chunk.coded().get().coding().data());
+  }
+
+  private List<Node> nodes(Chunk chunk, Predicate<Copy> which) {
+    return Stream.concat(Stream.of(chunk), shards(chunk))
+        .flatMap(this::replicas)
+        .filter(which)
+        .map(Copy::node)
+        .toList();
+  }
+
+  private Stream<Chunk> shards(Chunk chunk) {
+    return chunk.coded().stream()
+        .flatMap(coded -> coded.shards().stream())
+        .flatMap(id -> state.get(Chunk.key(id)).stream());
+  }
+
+  private Stream<Copy> replicas(Chunk chunk) {
+    List<Integer> deleting =
+        state.get(Garbage.key(chunk.id())).map(Garbage::nodes).orElse(List.of());
+    return state.get(PlacementGroup.key(chunk.pg())).stream()
+        .flatMap(group -> group.members().stream())
+        .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
+        .flatMap(
+            member ->
+                state.get(Node.key(member.node())).map(it -> copy(it, member, chunk)).stream());
+  }
+
+  /// One that leaves may have been filled before, and not with everything; and it may have taken a
+  /// chunk that was committed only afterwards.
+  private Copy copy(Node node, Member member, Chunk chunk) {
+    boolean sure =
+        member.writes() || (member.state() == State.MOVING && chunk.epoch() < member.since());
+    return new Copy(node, node.up() && !without.contains(node.id()), sure);
+  }
+
+  private boolean mayHave(Member member, Chunk chunk) {
+    boolean should =
+        member.state() != State.FILLING || chunk.epoch() >= member.since() || told(member, chunk);
+    return should && state.get(MissingReplica.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
+  }
+
+  /// Whether a member that comes has been told to fetch the chunk.
+  private boolean told(Member member, Chunk chunk) {
+    return state
+        .get(Sweep.key(chunk.pg(), member.node()))
+        .filter(sweep -> sweep.isOf(member))
+        .filter(sweep -> sweep.done() || sweep.behind().compareTo(chunk.id()) >= 0)
+        .isPresent();
+  }
+}

@@ -1,0 +1,136 @@
+package io.skerry.metadata.maintenance.gc;
+
+import io.skerry.metadata.command.backup.ImportBackups;
+import io.skerry.metadata.command.backup.ReleaseBackup;
+import io.skerry.metadata.command.backup.ReleaseRetainedChunks;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.group.TrustedClock;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.BackupPins;
+import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rules.permission.Caller;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What leaders do about backups by themselves: end those whose time is over, and let go of chunks
+/// that were held for them. One thread.
+public final class BackupExpiry {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
+
+  /// Rows looked at for one command, and commands of one run.
+  private static final int PAGE = ReleaseRetainedChunks.MAX_CHUNKS;
+
+  private static final int MAX_STEPS = 32;
+
+  private final GroupReplica replica;
+  private final RootGroupCache directory;
+  private final InstantSource clock;
+  private final TrustedClock proven;
+
+  /// What the held chunks were gone through for, and how far; a change of either begins anew.
+  private BackupPins holds = BackupPins.NONE;
+
+  private long term = -1;
+  private Optional<RowKey<RetainedChunk>> behind = Optional.empty();
+  private boolean done;
+
+  public BackupExpiry(GroupReplica replica, RootGroupCache directory, InstantSource clock) {
+    this.replica = replica;
+    this.directory = directory;
+    this.clock = clock;
+    this.proven = new TrustedClock(clock, System::nanoTime);
+  }
+
+  /// Group 0: ends backups.
+  public void expire() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.leading()) {
+      return;
+    }
+    Optional<Instant> now = proven.now(replica.term());
+    if (now.isEmpty()) {
+      return;
+    }
+    for (Backup backup : directory.current().backups()) {
+      if (backup.expiresAtMillis() <= now.get().toEpochMilli()) {
+        ServiceCommands.submit(replica, new ReleaseBackup(Caller.SERVICE, backup.id()));
+        LOG.atInfo().addKeyValue("backup", backup.id()).log("backup expired");
+      }
+    }
+  }
+
+  /// A data group: copies what is new of group 0's backups.
+  ///
+  /// @param rows whose map the group has adopted, or a leader that knows less could take holds back
+  public void adopt(RootGroupSnapshot rows)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    boolean due;
+    try (View view = replica.appliedView()) {
+      due = ImportBackups.due(view, rows.backups());
+    }
+    if (due && replica.leading()) {
+      ServiceCommands.submit(
+          replica, new ImportBackups(replica.group(), rows.mapVersion(), rows.backups()));
+    }
+  }
+
+  /// A data group: what no backup needs any more becomes garbage.
+  public void release() throws InterruptedException, ExecutionException, TimeoutException {
+    for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
+      List<RetainedChunk> free = next();
+      if (!free.isEmpty()) {
+        release(free);
+      }
+      if (done) {
+        return;
+      }
+    }
+  }
+
+  private void release(List<RetainedChunk> free)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    boolean released = false;
+    try {
+      ServiceCommands.submit(replica, new ReleaseRetainedChunks(clock.millis(), free));
+      released = true;
+    } finally {
+      if (!released) {
+        term = -1; // begins anew, lest these be passed over
+      }
+    }
+  }
+
+  /// The free ones among the next chunks. Whatever dies later is needed by a backup of then.
+  private List<RetainedChunk> next() {
+    try (View view = replica.appliedView()) {
+      BackupPins now = view.get(BackupPins.only()).orElse(BackupPins.NONE);
+      if (!now.equals(holds) || replica.term() != term) {
+        holds = now;
+        term = replica.term();
+        behind = Optional.empty();
+        done = false;
+      }
+      if (done) {
+        return List.of();
+      }
+      RowRange<RetainedChunk> all = RetainedChunk.all();
+      List<RetainedChunk> page = view.scan(behind.map(all::after).orElse(all), PAGE);
+      done = page.size() < PAGE;
+      if (!page.isEmpty()) {
+        behind = Optional.of(page.get(page.size() - 1).key());
+      }
+      return page.stream().filter(held -> !now.need(held)).toList();
+    }
+  }
+}

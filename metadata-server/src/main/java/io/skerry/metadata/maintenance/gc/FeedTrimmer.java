@@ -1,0 +1,65 @@
+package io.skerry.metadata.maintenance.gc;
+
+import io.skerry.metadata.command.gc.TrimFeed;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.query.FeedRetention;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/// Drops what the change feeds of a group keep no longer, while this server leads it. One thread.
+public final class FeedTrimmer {
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+  /// Rows that one run weighs: more than a group commits meanwhile, and under a second of work for
+  /// a new leader.
+  private static final int MAX_ROWS = 100_000;
+
+  private final GroupReplica replica;
+  private final FeedRetention retention;
+  private final InstantSource clock;
+  private final Map<Integer, FeedSizeTracker> scales = new HashMap<>();
+
+  public FeedTrimmer(GroupReplica replica, FeedRetention retention, InstantSource clock) {
+    this.replica = replica;
+    this.retention = retention;
+    this.clock = clock;
+  }
+
+  public void run() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.leading()) {
+      return;
+    }
+    for (TrimFeed command : due()) {
+      ServiceCommands.submit(replica, command);
+    }
+  }
+
+  private List<TrimFeed> due() {
+    Instant now = clock.instant();
+    long nowNanos = now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
+    List<TrimFeed> due = new ArrayList<>();
+    int rows = MAX_ROWS;
+    try (View view = replica.appliedView()) {
+      for (Namespace namespace : view.scan(Namespace.all(), Integer.MAX_VALUE)) {
+        FeedSizeTracker scale =
+            scales.computeIfAbsent(
+                namespace.id(), id -> new FeedSizeTracker(id, retention.bytes()));
+        rows -= scale.weigh(view, rows);
+        long through = Math.max(scale.through(), retention.through(view, namespace.id(), nowNanos));
+        if (through > FeedRetention.Extent.of(view, namespace.id()).trimmed()) {
+          due.add(new TrimFeed(namespace.id(), through));
+        }
+      }
+    }
+    return due;
+  }
+}

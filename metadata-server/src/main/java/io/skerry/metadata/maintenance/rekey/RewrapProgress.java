@@ -1,0 +1,40 @@
+package io.skerry.metadata.maintenance.rekey;
+
+import io.skerry.metadata.command.keys.RewrapFileKeys;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import java.util.Optional;
+
+/// How far the file keys of a namespace are under its present key.
+///
+/// @param through numbers up to this one have been looked at
+/// @param last the highest number
+/// @param done whether nothing is left under a former key
+public record RewrapProgress(long through, long last, boolean done) {
+  private static final int WHOLE = 100;
+
+  /// As this server's replica of the namespace's group has it.
+  public static RewrapProgress of(Namespace namespace, LocalGroups groups) {
+    Optional<GroupReplica> replica = groups.group(namespace.group());
+    if (replica.isEmpty()) {
+      return new RewrapProgress(0, 0, /* done= */ false);
+    }
+    try (View view = replica.get().appliedView()) {
+      return new RewrapProgress(
+          count(view, Counter.Kind.KEYS_REWRAPPED, namespace),
+          count(view, Counter.Kind.FILE_KEY, namespace),
+          RewrapFileKeys.done(view, namespace));
+    }
+  }
+
+  private static long count(View view, Counter.Kind kind, Namespace namespace) {
+    return view.get(Counter.key(kind, namespace.id())).map(Counter::last).orElse(0L);
+  }
+
+  public int percent() {
+    return done ? WHOLE : last == 0 ? 0 : (int) Math.min(WHOLE - 1, through * WHOLE / last);
+  }
+}

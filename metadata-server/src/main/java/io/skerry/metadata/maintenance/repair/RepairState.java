@@ -1,0 +1,263 @@
+package io.skerry.metadata.maintenance.repair;
+
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroup.Member;
+import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What the data groups, as applied here, say of members that come or go. What is true here of a
+/// sweep stays true for the member as it is, so a replica that is behind only decides later.
+public final class RepairState {
+  private static final int PAGE = 4_096;
+
+  /// New chunks of a data group that a member may have missed, and yet become full.
+  private static final int MAX_MISSED = 256;
+
+  private final List<StateReader> groups;
+
+  /// @param groups one reader of each data group
+  public RepairState(List<? extends StateReader> groups) {
+    this.groups = List.copyOf(groups);
+  }
+
+  /// A question about all data groups.
+  @FunctionalInterface
+  public interface Question<R> {
+    R answer(RepairState facts);
+  }
+
+  /// Asks the replicas here.
+  public static <R> R of(List<GroupReplica> replicas, Question<R> question) {
+    List<View> views = new ArrayList<>();
+    try {
+      replicas.forEach(replica -> views.add(replica.appliedView()));
+      return question.answer(new RepairState(views));
+    } finally {
+      views.forEach(View::close);
+    }
+  }
+
+  public List<StateReader> groups() {
+    return groups;
+  }
+
+  /// Whether every chunk of the group has been looked at for this member, in every data group.
+  public boolean swept(PlacementGroup group, Member member) {
+    return groups.stream()
+        .allMatch(
+            state ->
+                state
+                    .get(Sweep.key(group.id(), member.node()))
+                    .filter(sweep -> sweep.isOf(member) && sweep.done())
+                    .isPresent());
+  }
+
+  /// Whether nothing remains to be done for a filling or surplus member: it has caught up, or has
+  /// nothing left to delete.
+  public boolean finished(PlacementGroup group, Member member) {
+    if (!swept(group, member)) {
+      return false;
+    }
+    return member.state() == State.FILLING
+        ? groups.stream().allMatch(state -> caughtUp(state, group, member))
+        : groups.stream().noneMatch(state -> deleting(state, member.node(), group.id()));
+  }
+
+  /// Whether a member owes no more than a few chunks that were committed while it took part. One
+  /// that writers keep leaving behind always does, full or not (ADR 0128).
+  private static boolean caughtUp(StateReader state, PlacementGroup group, Member member) {
+    List<MissingReplica> missingReplicas =
+        state.scan(MissingReplica.of(member.node(), group.id()), MAX_MISSED + 1);
+    // Beside no full member, the one that leaves may be the only one that readers get them from.
+    boolean excused =
+        !group.full().isEmpty()
+            && state
+                .get(Node.key(member.node()))
+                .filter(it -> it.up() && !it.space().full())
+                .isPresent();
+    return missingReplicas.size() <= (excused ? MAX_MISSED : 0)
+        && missingReplicas.stream()
+            .allMatch(missingReplica -> missed(state, missingReplica, member));
+  }
+
+  private static boolean missed(StateReader state, MissingReplica missingReplica, Member member) {
+    return !missingReplica.replace()
+        && state
+            .get(Chunk.key(missingReplica.chunk()))
+            .filter(it -> it.epoch() >= member.since())
+            .isPresent();
+  }
+
+  /// Whether a node has been told to delete a chunk of a group, and has not yet.
+  private static boolean deleting(StateReader state, int node, int pg) {
+    return rows(state, Garbage.all(), Garbage::key)
+        .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
+  }
+
+  /// Whether every data group has a placement group as it is.
+  public boolean adopted(PlacementGroup group) {
+    return groups.stream().allMatch(state -> state.get(group.key()).equals(Optional.of(group)));
+  }
+
+  /// Placement groups with chunks that are gone and not yet deleted: somebody may still read them.
+  public Set<Integer> withGarbage() {
+    return groups.stream()
+        .flatMap(state -> rows(state, Garbage.all(), Garbage::key))
+        .map(Garbage::pg)
+        .collect(Collectors.toSet());
+  }
+
+  /// Whether somebody may still commit what was written to a group before it was as it is now.
+  public boolean writtenBefore(PlacementGroup group) {
+    return groups.stream().anyMatch(state -> writtenBefore(state, group));
+  }
+
+  private static boolean writtenBefore(StateReader state, PlacementGroup group) {
+    return rows(state, Allocation.all(), Allocation::key)
+        .anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch());
+  }
+
+  /// Copies that a node still has to fetch for a placement group, counted up to a limit.
+  public long owed(int node, int pg, int limit) {
+    return groups.stream()
+        .mapToLong(state -> state.scan(MissingReplica.of(node, pg), limit).size())
+        .sum();
+  }
+
+  /// Whether a group has full members, and a chunk that none of them holds.
+  boolean owedByAllFull(PlacementGroup group) {
+    List<Integer> full = group.full();
+    return !full.isEmpty()
+        && full.stream().allMatch(node -> owed(node, group.id(), 1) > 0)
+        && groups.stream()
+            .anyMatch(state -> owedByAll(state, group.id(), full).findAny().isPresent());
+  }
+
+  /// Whether another full member of these groups is known not to hold what it should.
+  public boolean differingBeside(int node, List<PlacementGroup> of) {
+    return of.stream()
+        .anyMatch(
+            group -> group.full().stream().anyMatch(it -> it != node && differs(group.id(), it)));
+  }
+
+  private boolean differs(int pg, int node) {
+    return groups.stream().anyMatch(state -> ErasureCodedChunks.mayLackChunks(state, pg, node));
+  }
+
+  /// Copies that others who should have all of these groups still have to fetch.
+  public List<MissingReplica> owedBeside(int node, List<PlacementGroup> of, int limit) {
+    List<MissingReplica> owed = new ArrayList<>();
+    for (PlacementGroup group : of) {
+      for (int member : group.complete()) {
+        for (StateReader state : groups) {
+          int left = limit - owed.size();
+          if (member != node && left > 0) {
+            owed.addAll(state.scan(MissingReplica.of(member, group.id()), left));
+          }
+        }
+      }
+    }
+    return owed;
+  }
+
+  /// Those of them that are still to be fetched.
+  public List<MissingReplica> stillOwed(List<MissingReplica> missingReplicas) {
+    return missingReplicas.stream()
+        .filter(
+            missingReplica ->
+                groups.stream().anyMatch(state -> state.get(missingReplica.key()).isPresent()))
+        .toList();
+  }
+
+  /// Whether nobody needs what a node holds for its placement groups: it is surplus in each, and
+  /// every chunk has been shown to be elsewhere.
+  public boolean unneeded(int node, List<PlacementGroup> groupsOfNode) {
+    return groupsOfNode.stream()
+        .allMatch(
+            group ->
+                group
+                    .member(node)
+                    .filter(member -> member.state() != State.SURPLUS || !swept(group, member))
+                    .isEmpty());
+  }
+
+  /// How many chunks of these groups no full member but this node holds. Where another one vouches
+  /// for a group, only what that one owes can be among them; for all other groups every chunk row
+  /// is read.
+  public long lastReplicasOn(int node, List<PlacementGroup> of) {
+    return groups.stream().mapToLong(state -> lastReplicas(state, node, of)).sum();
+  }
+
+  private static long lastReplicas(StateReader state, int node, List<PlacementGroup> of) {
+    long count = 0;
+    Set<Integer> unvouched = new HashSet<>();
+    for (PlacementGroup group : of) {
+      List<Integer> others =
+          group.full().stream()
+              .filter(
+                  member ->
+                      member != node
+                          && !ErasureCodedChunks.mayLackChunks(state, group.id(), member))
+              .toList();
+      if (others.isEmpty()) {
+        unvouched.add(group.id());
+      } else {
+        count += lostWith(state, node, owedByAll(state, group.id(), others));
+      }
+    }
+    if (unvouched.isEmpty()) {
+      return count;
+    }
+    Stream<Chunk> rest =
+        rows(state, Chunk.all(), Chunk::key).filter(it -> unvouched.contains(it.pg()));
+    return count + lostWith(state, node, rest);
+  }
+
+  private static Stream<Chunk> owedByAll(StateReader state, int pg, List<Integer> nodes) {
+    return rows(state, MissingReplica.of(nodes.getFirst(), pg), MissingReplica::key)
+        .map(MissingReplica::chunk)
+        .filter(
+            id ->
+                nodes.stream()
+                    .allMatch(node -> state.get(MissingReplica.key(node, pg, id)).isPresent()))
+        .flatMap(id -> state.get(Chunk.key(id)).stream())
+        .filter(chunk -> chunk.pg() == pg);
+  }
+
+  private static long lostWith(StateReader state, int node, Stream<Chunk> onlyThere) {
+    return onlyThere.filter(chunk -> !ErasureCodedChunks.recoverable(state, chunk, node)).count();
+  }
+
+  /// All of a range, a page in memory at a time.
+  private static <R extends Row> Stream<R> rows(
+      StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
+    UnaryOperator<List<R>> next =
+        page ->
+            page.size() < PAGE
+                ? List.of()
+                : state.scan(range.after(key.apply(page.getLast())), PAGE);
+    return Stream.iterate(state.scan(range, PAGE), page -> !page.isEmpty(), next)
+        .flatMap(List::stream);
+  }
+}

@@ -1,0 +1,46 @@
+package io.skerry.metadata.membership;
+
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Peer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// Where groups shall be led: at the site that most of their namespaces call home.
+public final class PreferredLeaderSites {
+  private final RootGroupCache directory;
+  private final Peers peers;
+
+  public PreferredLeaderSites(RootGroupCache directory, Peers peers) {
+    this.directory = directory;
+    this.peers = peers;
+  }
+
+  /// Addresses of the metadata servers at the home site of a group; none if it has no home.
+  Set<String> servers(int group) {
+    Optional<String> home = of(group, directory.current().namespaces());
+    return peers.present().stream()
+        .filter(peer -> home.filter(peer.place().site()::equals).isPresent())
+        .map(Peer::address)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// The first in order of those that are named as often.
+  static Optional<String> of(int group, List<Namespace> namespaces) {
+    Map<String, Long> votes =
+        namespaces.stream()
+            .filter(namespace -> namespace.group() == group && !namespace.homeSite().isEmpty())
+            .map(Namespace::homeSite)
+            .collect(
+                Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
+    return votes.entrySet().stream()
+        .min(Comparator.comparingLong(entry -> -entry.getValue()))
+        .map(Map.Entry::getKey);
+  }
+}

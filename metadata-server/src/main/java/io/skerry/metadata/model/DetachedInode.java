@@ -1,0 +1,26 @@
+package io.skerry.metadata.model;
+
+import io.skerry.proto.types.InodeId;
+
+/// An inode that no directory names any more and whose rows, or whose subtree, wait to be purged in
+/// bounded steps.
+public record DetachedInode(long sequence, int namespace, InodeId inode) implements Row {
+
+  public static RowKey<DetachedInode> key(long sequence) {
+    return new RowKey<>(Table.DETACHED, new KeyBytes().int64(sequence).done());
+  }
+
+  public static RowRange<DetachedInode> all() {
+    return RowRange.all(Table.DETACHED, new byte[0]);
+  }
+
+  /// What was detached as the one with this number or later.
+  public static RowRange<DetachedInode> from(long sequence) {
+    return new RowRange<>(Table.DETACHED, new byte[0], key(sequence).bytes());
+  }
+
+  @Override
+  public RowKey<DetachedInode> key() {
+    return key(sequence);
+  }
+}

@@ -1,0 +1,26 @@
+package io.skerry.metadata.model;
+
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.util.Optional;
+
+/// A directory whose entries may still be counted for another quota than it is itself (ADR 0079).
+///
+/// @param after the entries up to this one are not
+public record QuotaScan(int namespace, InodeId directory, Optional<Name> after) implements Row {
+  public static RowRange<QuotaScan> of(int namespace) {
+    return RowRange.all(Table.RECOUNT, new KeyBytes().int32(namespace).done());
+  }
+
+  @Override
+  public RowKey<QuotaScan> key() {
+    return new RowKey<>(
+        Table.RECOUNT, new KeyBytes().int32(namespace).int64(directory.value()).done());
+  }
+
+  /// The entries that are left.
+  public RowRange<Dentry> rest() {
+    RowRange<Dentry> all = Dentry.of(namespace, directory);
+    return after.map(name -> all.after(Dentry.key(namespace, directory, name))).orElse(all);
+  }
+}

@@ -1,0 +1,209 @@
+package io.skerry.metadata.placement;
+
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.proto.types.SiteReplicas;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What becomes of a cluster when storage nodes come and go, played through with the planners that
+/// the servers use, as if every copy were made at once. Contents are taken to lie evenly in the
+/// placement groups that there are at the beginning.
+public final class PlacementSimulation {
+  /// Far more than any cluster needs; a trial always ends.
+  private static final int MAX_ROUNDS = 1_000_000;
+
+  private final Rules rules;
+  private final SortedMap<Integer, Node> nodes = new TreeMap<>();
+  private final SortedMap<Integer, PlacementGroup> groups = new TreeMap<>();
+  private final SortedMap<Integer, Long> bytes = new TreeMap<>();
+  private final SortedMap<Integer, Long> received = new TreeMap<>();
+
+  /// As the configuration of the metadata servers says.
+  ///
+  /// @param replicas of every chunk
+  /// @param sites where they lie; if that is not anywhere, only the nodes of these sites count
+  /// @param balancePercent points of percent by which nodes may differ
+  public record Rules(int replicas, SiteReplicas sites, int groupsPerNode, int balancePercent) {}
+
+  /// How a cluster is when nothing moves any more.
+  ///
+  /// @param lowest percent of its disk that the emptiest node uses
+  /// @param highest the same of the fullest one; more than 100 if the contents do not fit
+  /// @param moved bytes that were copied to get there
+  /// @param movedToOne of these, to the node that got most
+  /// @param undrained nodes that are to be drained and keep copies, since no other may take them
+  public record Result(
+      int nodes,
+      int groups,
+      double lowest,
+      double average,
+      double highest,
+      long moved,
+      long movedToOne,
+      int undrained) {}
+
+  /// @param known placement groups that there are; none: they are formed
+  /// @param contentBytes of all files, each copy counted once
+  /// @throws IllegalArgumentException if there are fewer nodes than copies, in all or at a site
+  public PlacementSimulation(
+      List<Node> nodes, List<PlacementGroup> known, long contentBytes, Rules rules) {
+    this.rules = rules;
+    nodes.forEach(this::add);
+    known.forEach(group -> groups.put(group.id(), group));
+    form();
+    if (groups.isEmpty()) {
+      throw new IllegalArgumentException(lack());
+    }
+    long each = contentBytes / groups.size();
+    groups.keySet().forEach(group -> bytes.put(group, each));
+  }
+
+  private void add(Node node) {
+    if (rules.sites().allows(node.place().site())) {
+      nodes.put(node.id(), node);
+    }
+  }
+
+  private String lack() {
+    for (String site : rules.sites().names()) {
+      long there = Spread.atSite(List.copyOf(nodes.values()), site);
+      if (there < rules.sites().at(site)) {
+        return "site %s has %d storage nodes and needs %d, one for each copy"
+            .formatted(site, there, rules.sites().at(site));
+      }
+    }
+    return rules.replicas() + " copies need as many storage nodes; there are " + nodes.size();
+  }
+
+  /// The cluster after some nodes have come and others have been drained.
+  public Result change(Collection<Node> added, Collection<Integer> drained) {
+    received.clear();
+    added.forEach(this::add);
+    drained.forEach(
+        id -> nodes.computeIfPresent(id, (key, node) -> node.withDuty(Node.Duty.DRAINING)));
+    form();
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      List<PlacementGroup> next = next();
+      next.forEach(this::take);
+      // Groups are rarely lacking, and it takes long to see that.
+      if (next.isEmpty() && !form()) {
+        break;
+      }
+    }
+    return result();
+  }
+
+  /// Whether groups were lacking.
+  private boolean form() {
+    int before = groups.size();
+    List<List<Integer>> memberships = plan();
+    while (!memberships.isEmpty()) {
+      for (List<Integer> members : memberships) {
+        int id = groups.isEmpty() ? 1 : groups.lastKey() + 1;
+        groups.put(id, new PlacementGroup(id, 1, members).at(rules.sites()));
+      }
+      memberships = plan();
+    }
+    return groups.size() > before;
+  }
+
+  private List<List<Integer>> plan() {
+    return PlacementGroupPlanner.plan(
+        List.copyOf(nodes.values()),
+        List.copyOf(groups.values()),
+        rules.replicas(),
+        rules.sites(),
+        rules.groupsPerNode());
+  }
+
+  private List<PlacementGroup> next() {
+    List<Node> now = filled();
+    List<PlacementGroup> all = List.copyOf(groups.values());
+    if (!RepairPlanner.atRest(now, all, node -> false)) {
+      return RepairPlanner.plan(
+          now,
+          all,
+          new RepairPlanner.Sight(node -> false, (group, member) -> true, group -> true),
+          Integer.MAX_VALUE);
+    }
+    RebalancePlanner.Rule rule =
+        new RebalancePlanner.Rule(rules.balancePercent(), now.size(), rules.groupsPerNode());
+    return RebalancePlanner.plan(
+        now,
+        all,
+        rule,
+        new RebalancePlanner.Sight(node -> false, this::bytesOf, group -> List.of()));
+  }
+
+  private long bytesOf(int group) {
+    return bytes.getOrDefault(group, 0L);
+  }
+
+  private void take(PlacementGroup next) {
+    PlacementGroup before = groups.put(next.id(), next);
+    for (PlacementGroup.Member member : next.members()) {
+      if (before != null && before.member(member.node()).isEmpty()) {
+        received.merge(member.node(), bytesOf(next.id()), Long::sum);
+      }
+    }
+  }
+
+  /// Bytes by node.
+  private SortedMap<Integer, Long> used() {
+    SortedMap<Integer, Long> used = new TreeMap<>();
+    for (PlacementGroup group : groups.values()) {
+      group.nodes().forEach(node -> used.merge(node, bytesOf(group.id()), Long::sum));
+    }
+    return used;
+  }
+
+  /// The nodes with as much free space as their groups leave.
+  private List<Node> filled() {
+    SortedMap<Integer, Long> used = used();
+    List<Node> filled = new ArrayList<>(nodes.size());
+    for (Node node : nodes.values()) {
+      long capacity = node.space().capacityBytes();
+      long free = Math.max(0, capacity - used.getOrDefault(node.id(), 0L));
+      filled.add(node.withState(true, node.address(), new Node.Space(capacity, free)));
+    }
+    return filled;
+  }
+
+  private Result result() {
+    SortedMap<Integer, Long> held = used();
+    List<Node> serving = nodes.values().stream().filter(Node::takesData).toList();
+    DoubleSummaryStatistics used =
+        serving.stream()
+            .mapToDouble(
+                node ->
+                    100.0
+                        * held.getOrDefault(node.id(), 0L)
+                        / Math.max(1, node.space().capacityBytes()))
+            .summaryStatistics();
+    return new Result(
+        serving.size(),
+        groups.size(),
+        used.getMin(),
+        used.getAverage(),
+        used.getMax(),
+        received.values().stream().mapToLong(Long::longValue).sum(),
+        received.values().stream().mapToLong(Long::longValue).max().orElse(0),
+        undrained());
+  }
+
+  private int undrained() {
+    SortedSet<Integer> holding = new TreeSet<>();
+    groups.values().forEach(group -> holding.addAll(group.holders()));
+    return (int)
+        nodes.values().stream()
+            .filter(node -> !node.takesData() && holding.contains(node.id()))
+            .count();
+  }
+}

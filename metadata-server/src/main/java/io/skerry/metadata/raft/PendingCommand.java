@@ -1,0 +1,27 @@
+package io.skerry.metadata.raft;
+
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.proto.types.ErrorCode;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// One submission and who waits for it, who is told once.
+///
+/// @param queuedNanos when it came, by System.nanoTime
+record PendingCommand(
+    Submission submission, CommandCallback response, AtomicBoolean told, long queuedNanos) {
+  PendingCommand(Submission submission, CommandCallback response) {
+    this(submission, response, new AtomicBoolean(), System.nanoTime());
+  }
+
+  void refuse(ErrorCode code, String message) {
+    if (told.compareAndSet(false, true)) {
+      response.refused(new RefusedException(code, message));
+    }
+  }
+
+  void committed(Committed committed, View view) {
+    if (told.compareAndSet(false, true)) {
+      response.committed(committed, view);
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.skerry.metadata.raft;
+
+import com.alipay.sofa.jraft.conf.ConfigurationManager;
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.ProtobufMsgFactory;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
+import io.skerry.metadata.codec.CodecException;
+import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.metadata.codec.LogEntryCodec;
+import io.skerry.metadata.raft.log.RaftLogStorage;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.store.Directories;
+import io.skerry.metadata.store.MetadataStore;
+import io.skerry.metadata.store.StoreRefusedException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// All that a stopped replica has of its group: its state, and every entry of its log, committed or
+/// not. Those may have been acknowledged, and each was decided on the ones before it. Works on a
+/// copy, so that the replica can still take part if its group comes back (ADR 0077).
+public final class RecoveredReplica implements AutoCloseable {
+  /// The last one has what was acknowledged, if any has: as in Raft's elections.
+  private static final Comparator<RecoveredReplica> NEWEST_LAST =
+      Comparator.<RecoveredReplica>comparingLong(replica -> replica.term)
+          .thenComparingLong(replica -> replica.index);
+
+  private final Path source;
+  private final GroupIdentity identity;
+  private final MetadataStore state;
+  private Optional<String> damage = Optional.empty();
+  private long term;
+  private long index;
+
+  /// Up to here its entries are known to be committed.
+  private long committed;
+
+  private RecoveredReplica(Path source, GroupIdentity identity, MetadataStore state) {
+    this.source = source;
+    this.identity = identity;
+    this.state = state;
+  }
+
+  /// The one that has most of its group. One with a damaged log does not know its term; but none is
+  /// taken instead that ends before what it has applied.
+  public static RecoveredReplica newest(List<RecoveredReplica> all) {
+    long committed = all.stream().mapToLong(replica -> replica.committed).max().orElseThrow();
+    return all.stream()
+        .filter(replica -> Math.max(replica.index, replica.committed) >= committed)
+        .max(NEWEST_LAST)
+        .orElseThrow();
+  }
+
+  /// A group of which nothing has arrived.
+  public static RecoveredReplica empty(Path scratch, GroupIdentity identity) {
+    return new RecoveredReplica(scratch, identity, MetadataStore.open(scratch, identity));
+  }
+
+  /// @param source directory of the group on one server
+  /// @param scratch a copy of it, which is changed
+  /// @throws IOException if its state is missing or damaged
+  public static RecoveredReplica read(Path source, Path scratch) throws IOException {
+    ProtobufMsgFactory.load();
+    try {
+      Path rows = scratch.resolve(GroupStateMachine.STATE);
+      GroupIdentity identity = MetadataStore.identity(rows);
+      RecoveredReplica replica =
+          new RecoveredReplica(source, identity, MetadataStore.open(rows, identity));
+      boolean read = false;
+      try {
+        replica.takeSnapshot(scratch.resolve(NodeTuning.SNAPSHOT));
+        replica.committed = replica.state.appliedIndex();
+        replica.takeLog(scratch.resolve(NodeTuning.LOG));
+        read = true;
+        return replica;
+      } finally {
+        if (!read) {
+          replica.close();
+        }
+      }
+    } catch (StoreRefusedException | CodecException e) {
+      // What such a message advises is for a server that has peers.
+      throw new IOException(String.valueOf(e.getMessage()).split(";", 2)[0], e);
+    }
+  }
+
+  private void takeSnapshot(Path directory) throws IOException {
+    LocalSnapshotStorage storage =
+        new LocalSnapshotStorage(directory.toString(), "", new RaftOptions());
+    if (!storage.init(null)) {
+      throw new IOException("its snapshots cannot be read");
+    }
+    try (SnapshotReader newest = storage.open()) {
+      if (newest != null) {
+        state.load(Path.of(newest.getPath(), GroupStateMachine.STATE));
+        term = newest.load().getLastIncludedTerm();
+        index = newest.load().getLastIncludedIndex();
+      }
+    }
+  }
+
+  private void takeLog(Path directory) {
+    LogStorageOptions options = new LogStorageOptions();
+    options.setConfigurationManager(new ConfigurationManager());
+    options.setLogEntryCodecFactory(new DefaultJRaftServiceFactory().createLogEntryCodecFactory());
+    RaftLogStorage log = new RaftLogStorage(directory, _ -> {});
+    try {
+      if (!Files.isDirectory(directory) || !log.init(options)) {
+        throw new IOException("its Raft log is missing or damaged");
+      }
+      LogEntry joint = log.getEntry(index);
+      if (joint != null && joint.getId().getTerm() != term) {
+        return; // a snapshot of the leader's was about to replace it
+      }
+      while (index < log.getLastLogIndex()) {
+        take(log.getEntry(index + 1));
+      }
+    } catch (IOException | LogEntryCorruptedException e) {
+      damage = Optional.of(source + ": " + e.getMessage());
+      index = Math.max(index, state.appliedIndex());
+    } finally {
+      log.shutdown();
+    }
+  }
+
+  private void take(@Nullable LogEntry entry) throws IOException {
+    if (entry == null) {
+      throw new IOException("its Raft log is damaged behind entry " + index);
+    }
+    index++;
+    term = entry.getId().getTerm();
+    if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+      state.commit(index, LogEntryCodec.decode(entry.getData()).changes());
+    }
+  }
+
+  /// Why the end of its log is not in the rows, if so.
+  public Optional<String> damage() {
+    return damage;
+  }
+
+  public GroupIdentity identity() {
+    return identity;
+  }
+
+  /// The rows; the caller closes the view.
+  public View rows() {
+    return new AppliedView(state.view());
+  }
+
+  /// Changes rows of the copy.
+  public void change(List<Change> changes) {
+    ByteBuffer entry = ByteBuffer.wrap(LogEntryCodec.encode(identity, changes));
+    state.commit(state.appliedIndex() + 1, LogEntryCodec.decode(entry).changes());
+  }
+
+  /// Where it is from and how far it goes, for a person.
+  public String describe() throws IOException {
+    Instant written = Instant.EPOCH;
+    for (Path file : Directories.list(source.resolve(NodeTuning.LOG))) {
+      written = Collections.max(List.of(written, Files.getLastModifiedTime(file).toInstant()));
+    }
+    return "%s, up to entry %d of term %d, file time %s"
+        .formatted(source, index, term, written.truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  @Override
+  public void close() {
+    state.close();
+  }
+}

@@ -1,0 +1,204 @@
+package io.skerry.metadata.rpc;
+
+import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.model.IdRange;
+import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.lock.LockRequest;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// From the wire to the core's values, checked: what comes out is right by type.
+public final class RequestMapper {
+  /// Bytes of a path from the start inode, separators included.
+  static final int PATH_BYTES_MAX = 4_096;
+
+  /// Longer ones cannot be read through a mount.
+  private static final int MAX_LINK_TARGET_BYTES = 4_095;
+
+  /// Chunks that one call may allocate; a writer asks again for more.
+  static final int MAX_CHUNKS = 256;
+
+  private static final int MAX_MODE = 07777;
+
+  /// A third of what a removed right may live on.
+  public static final int MAX_STALENESS_MILLIS = 20_000;
+
+  private RequestMapper() {}
+
+  public static FileTarget target(FileRef file, Namespace namespace) {
+    InodeId base = file.getBase() == 0 ? InodeId.ROOT : inode(file.getBase());
+    List<Name> names = new ArrayList<>(file.getNamesCount());
+    long bytes = 0;
+    for (String text : file.getNamesList()) {
+      Name name = name(text);
+      names.add(name);
+      bytes += name.bytes() + 1L;
+      if (bytes > PATH_BYTES_MAX) {
+        throw new RpcException(
+            ErrorCode.NAME_TOO_LONG, "path of more than " + PATH_BYTES_MAX + " bytes");
+      }
+    }
+    FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
+    if (file.getExpected() == 0 && file.getExpectedDirectory() == 0) {
+      return target;
+    }
+    if (names.isEmpty()) {
+      throw invalid("an inode can be expected of a name only");
+    }
+    return target.expecting(expected(file.getExpected()), expected(file.getExpectedDirectory()));
+  }
+
+  private static Optional<InodeId> expected(long id) {
+    return id == 0 ? Optional.empty() : Optional.of(inode(id));
+  }
+
+  public static InodeId inode(long id) {
+    if (id <= 0) {
+      throw invalid("no inode " + Long.toUnsignedString(id));
+    }
+    return new InodeId(id);
+  }
+
+  public static Name name(String text) {
+    try {
+      return new Name(text);
+    } catch (IllegalArgumentException e) {
+      throw new RpcException(Name.problem(text).orElseThrow(), '"' + shown(text) + "\" is no name");
+    }
+  }
+
+  public static String shown(String text) {
+    String printable = text.replaceAll("\\p{Cntrl}", "?");
+    return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
+  }
+
+  /// How old an answer may be, if the caller says so.
+  public static Optional<Duration> staleness(boolean allowed, int millis) {
+    if (allowed && (millis < 0 || millis > MAX_STALENESS_MILLIS)) {
+      throw invalid("an answer may be " + MAX_STALENESS_MILLIS + " ms old at most");
+    }
+    return allowed ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
+  }
+
+  public static RequestKey request(RequestId id) {
+    if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAnsweredBelow() < 0) {
+      throw invalid("a mutation needs a session and a request number");
+    }
+    return new RequestKey(id.getSession(), id.getNumber(), id.getAnsweredBelow(), id.getHolding());
+  }
+
+  public static LockRequest lock(io.skerry.proto.rpc.LockWish lock, long session) {
+    Lock.Kind kind =
+        switch (lock.getKind()) {
+          case LOCK_RANGE -> Lock.Kind.RANGE;
+          case LOCK_FILE -> Lock.Kind.FILE;
+          default -> throw invalid("a lock needs a kind");
+        };
+    if (session <= 0 || lock.getStart() < 0 || lock.getEnd() < lock.getStart()) {
+      throw invalid("a lock needs a session and a range of bytes");
+    }
+    Lock.Range range =
+        kind == Lock.Kind.FILE ? Lock.Range.ALL : new Lock.Range(lock.getStart(), lock.getEnd());
+    Lock.Owner owner = new Lock.Owner(session, kind, lock.getOwner());
+    return new LockRequest(owner, range, lock.getExclusive(), lock.getProcess());
+  }
+
+  public static io.skerry.proto.rpc.LockWish lock(Lock lock) {
+    return io.skerry.proto.rpc.LockWish.newBuilder()
+        .setKindValue(lock.owner().kind().number())
+        .setOwner(lock.owner().number())
+        .setStart(lock.range().start())
+        .setEnd(lock.range().end())
+        .setExclusive(lock.exclusive())
+        .setProcess(lock.process())
+        .build();
+  }
+
+  public static int mode(int mode) {
+    if (mode < 0 || mode > MAX_MODE) {
+      throw invalid("mode " + Integer.toOctalString(mode) + " has more than permission bits");
+    }
+    return mode;
+  }
+
+  public static Mode mode(int bits, int umask) {
+    return new Mode(mode(bits), mode(umask));
+  }
+
+  /// The kind of a special file.
+  public static FileType special(io.skerry.proto.rpc.FileType type) {
+    return switch (type) {
+      case FIFO -> FileType.FIFO;
+      case SOCKET -> FileType.SOCKET;
+      case CHARACTER_DEVICE -> FileType.CHARACTER_DEVICE;
+      case BLOCK_DEVICE -> FileType.BLOCK_DEVICE;
+      default -> throw invalid(type + " is no fifo, socket or device");
+    };
+  }
+
+  public static int chunks(int count) {
+    if (count < 0 || count > MAX_CHUNKS) {
+      throw invalid("a call allocates at most " + MAX_CHUNKS + " chunks");
+    }
+    return count;
+  }
+
+  public static String linkTarget(String target) {
+    int length = target.getBytes(StandardCharsets.UTF_8).length;
+    if (length == 0 || target.indexOf('\0') >= 0) {
+      throw invalid("target of a symbolic link is empty or has a NUL");
+    }
+    if (length > MAX_LINK_TARGET_BYTES) {
+      throw new RpcException(
+          ErrorCode.NAME_TOO_LONG, "target of more than " + MAX_LINK_TARGET_BYTES + " bytes");
+    }
+    return target;
+  }
+
+  public static long size(long size) {
+    if (size < 0) {
+      throw new RpcException(ErrorCode.FILE_TOO_LARGE, "size " + Long.toUnsignedString(size));
+    }
+    return size;
+  }
+
+  public static ChunkId chunk(io.skerry.proto.rpc.ChunkId id) {
+    return new ChunkId(id.getHigh(), id.getLow());
+  }
+
+  public static io.skerry.proto.rpc.ChunkId chunk(ChunkId id) {
+    return io.skerry.proto.rpc.ChunkId.newBuilder().setHigh(id.high()).setLow(id.low()).build();
+  }
+
+  public static IdRange range(io.skerry.proto.rpc.IdRange range) {
+    try {
+      return new IdRange(range.getFirst(), range.getLast());
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  public static io.skerry.proto.rpc.IdRange range(IdRange range) {
+    return io.skerry.proto.rpc.IdRange.newBuilder()
+        .setFirst(range.first())
+        .setLast(range.last())
+        .build();
+  }
+
+  public static RpcException invalid(String message) {
+    return new RpcException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+}

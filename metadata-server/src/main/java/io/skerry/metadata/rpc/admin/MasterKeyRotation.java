@@ -1,0 +1,170 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.skerry.metadata.command.keys.RotateMasterKey;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.ActiveMasterKey;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.AvailableMasterKeys;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.MasterKey;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.rpc.MasterKeyInfo;
+import io.skerry.proto.rpc.MasterKeyReply;
+import io.skerry.proto.rpc.MasterKeyServer;
+import io.skerry.proto.rpc.RotateMasterKeyRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// Puts everything under the newest master key, once every metadata server has it: any of them may
+/// lead next, or start again.
+final class MasterKeyRotation {
+  private static final Duration PREPARED_FOR = Duration.ofMinutes(2);
+
+  private final RequestResolver access;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final Supplier<List<HeartbeatTracker.Voter>> servers;
+
+  /// What a key service has wrapped anew for a request that did not wait for all of it: the next
+  /// one goes on there.
+  private final Map<Wish, byte[]> prepared = new ConcurrentHashMap<>();
+
+  private volatile long preparedSinceNanos;
+
+  private record Wish(String key, ByteBuffer before) {}
+
+  MasterKeyRotation(
+      RequestResolver access,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      Supplier<List<HeartbeatTracker.Voter>> servers) {
+    this.access = access;
+    this.calls = calls;
+    this.mutations = mutations;
+    this.keys = keys;
+    this.servers = servers;
+  }
+
+  MasterKeyReply rotate(RotateMasterKeyRequest request) {
+    BlockingPolicy.here();
+    GroupReplica root = access.root();
+    Caller caller = access.admin();
+    RootGroupSnapshot rows = access.rows();
+    MasterKey present = keys.master(rows.macSecrets());
+    MasterKey newest = keys.newestMaster();
+    if (present.name().equals(newest.name()) && !newest.renewable()) {
+      return MasterKeyReply.newBuilder().setKey(info(rows)).build();
+    }
+    requireEverywhere(newest.name());
+    ActiveMasterKey use =
+        new ActiveMasterKey(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
+    List<RotateMasterKey.Rewrapped> secrets = rewrapped(root, present, newest);
+    RotateMasterKey rotation = new RotateMasterKey(caller, use, secrets);
+    var _ =
+        Audit.change(
+            "RotateMasterKey " + newest.name(),
+            () -> mutations.submit(root, caller, request.getId(), rotation));
+    prepared.clear();
+    return MasterKeyReply.newBuilder().setKey(info(access.rows())).setChanged(true).build();
+  }
+
+  private List<RotateMasterKey.Rewrapped> rewrapped(
+      GroupReplica root, MasterKey present, MasterKey newest) {
+    long now = System.nanoTime();
+    if (prepared.isEmpty() || now - preparedSinceNanos > PREPARED_FOR.toNanos()) {
+      prepared.clear(); // the service may have forgotten the version by now
+      preparedSinceNanos = now;
+    }
+    List<RotateMasterKey.Rewrapped> secrets = new ArrayList<>();
+    for (byte[] before : calls.readApplied(root, MasterKeyRotation::wrapped)) {
+      Wish wish = new Wish(newest.name(), ByteBuffer.wrap(before));
+      byte[] after =
+          prepared.computeIfAbsent(wish, missing -> keys.rewrap(before, present, newest));
+      secrets.add(new RotateMasterKey.Rewrapped(before, after));
+    }
+    return secrets;
+  }
+
+  private void requireEverywhere(String key) {
+    for (HeartbeatTracker.Voter server : servers.get()) {
+      if (!server.up() || server.report().isEmpty()) {
+        throw new RpcException(
+            ErrorCode.INVALID_ARGUMENT,
+            ("metadata server %1$s is down, and must get the new key: start it; if it is lost:"
+                    + " skerry node remove %1$s --lost")
+                .formatted(server.name()));
+      }
+      String problem = held(server).problem();
+      if (!problem.isEmpty()) {
+        throw new RpcException(
+            ErrorCode.INVALID_ARGUMENT,
+            "metadata server %s cannot use its master keys: %s".formatted(server.name(), problem));
+      }
+      if (!held(server).masters().contains(key)) {
+        throw new RpcException(
+            ErrorCode.INVALID_ARGUMENT,
+            "metadata server %s lacks the new master key %s: copy the master key file there"
+                .formatted(server.name(), key));
+      }
+    }
+  }
+
+  private static AvailableMasterKeys held(HeartbeatTracker.Voter server) {
+    return server.report().map(HeartbeatTracker.Report::keys).orElse(AvailableMasterKeys.UNKNOWN);
+  }
+
+  /// Everything in group 0 that the master key wraps.
+  private static List<byte[]> wrapped(StateReader state) {
+    List<byte[]> wrapped = new ArrayList<>();
+    for (Secret.Kind kind : List.of(Secret.Kind.AUTHORITY_KEY, Secret.Kind.MAC)) {
+      state.scan(Secret.of(kind), Integer.MAX_VALUE).forEach(row -> wrapped.add(row.wrapped()));
+    }
+    state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
+        .filter(row -> !row.erased())
+        .forEach(row -> wrapped.add(row.wrappedKey()));
+    state.scan(RetiredKey.all(), Integer.MAX_VALUE).stream()
+        .filter(row -> !row.destroyed())
+        .forEach(row -> wrapped.add(row.wrapped()));
+    return wrapped;
+  }
+
+  /// The master key, and which servers have it.
+  MasterKeyInfo info(RootGroupSnapshot rows) {
+    Optional<ActiveMasterKey> use = rows.masterKey();
+    MasterKeyInfo.Builder info =
+        MasterKeyInfo.newBuilder()
+            .setName(keys.master(rows.macSecrets()).name())
+            .setVersion(rows.masterVersion())
+            .setSinceMillis(use.map(ActiveMasterKey::sinceMillis).orElse(0L));
+    for (HeartbeatTracker.Voter server : servers.get()) {
+      AvailableMasterKeys held = held(server);
+      info.addServers(
+          MasterKeyServer.newBuilder()
+              .setName(server.name())
+              .setUp(server.up())
+              .addAllKeys(held.masters())
+              .setVersion(held.version()));
+    }
+    return info.build();
+  }
+}

@@ -1,0 +1,42 @@
+package io.skerry.metadata.rpc.auth;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.security.Impersonation;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Reads from a call on files whom it is made for. All other calls are made by callers for
+/// themselves only.
+public final class ImpersonationInterceptor implements ServerInterceptor {
+  private static final Set<String> ON_FILES =
+      Set.of(
+          "skerry.rpc.v1.NamespaceService",
+          "skerry.rpc.v1.AttributeService",
+          "skerry.rpc.v1.LockService",
+          "skerry.rpc.v1.TrashService");
+
+  @Override
+  public <A, B> ServerCall.Listener<A> interceptCall(
+      ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+    byte @Nullable [] header = headers.get(Impersonation.HEADER);
+    if (header == null) {
+      return next.startCall(call, headers);
+    }
+    Optional<Impersonation> claim = Impersonation.parse(header);
+    if (claim.isEmpty() || !ON_FILES.contains(call.getMethodDescriptor().getServiceName())) {
+      String reason =
+          claim.isEmpty() ? "no user of a machine" : "only calls on files are for others";
+      return ErrorTrailer.refuse(call, ErrorCode.INVALID_ARGUMENT, reason);
+    }
+    Context context = Context.current().withValue(Impersonation.CLAIM, claim.get());
+    return Contexts.interceptCall(context, call, headers, next);
+  }
+}

@@ -1,0 +1,72 @@
+package io.skerry.metadata.rpc.auth;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.skerry.metadata.membership.Peers;
+import io.skerry.metadata.raft.transport.FormatHeader;
+import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.transport.security.AuthorizationInterceptor;
+import io.skerry.transport.security.PeerIdentity;
+import java.util.Optional;
+
+/// Refuses Raft's messages of metadata servers that were removed or are too old, and tells callers
+/// who came to the wrong server where all of them are. Behind the {@link AuthorizationInterceptor}.
+/// Until it knows the servers, it only requires the initial format level.
+public final class PeerInterceptor implements ServerInterceptor {
+  private volatile Optional<Peers> peers = Optional.empty();
+
+  /// From now on the servers are known.
+  public void know(Peers known) {
+    peers = Optional.of(known);
+  }
+
+  @Override
+  public <A, B> ServerCall.Listener<A> interceptCall(
+      ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+    Optional<Peers> known = peers;
+    if (!AuthorizationInterceptor.RAFT_SERVICE.equals(
+        call.getMethodDescriptor().getServiceName())) {
+      return next.startCall(known.isEmpty() ? call : new Hinted<>(call, known.get()), headers);
+    }
+    int level = known.map(Peers::formatLevel).orElse(FormatLevel.INITIAL);
+    Optional<String> reason =
+        FormatLevel.incompatibility(level, FormatHeader.of(headers))
+            .or(() -> known.flatMap(PeerInterceptor::removed));
+    if (reason.isEmpty()) {
+      return next.startCall(call, headers);
+    }
+    return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason.get());
+  }
+
+  private static Optional<String> removed(Peers known) {
+    return Optional.ofNullable(PeerIdentity.CALLER.get())
+        .map(PeerIdentity::name)
+        .filter(known::removed)
+        .map(name -> "metadata server " + name + " was removed from the cluster");
+  }
+
+  /// A call that may end by sending the caller elsewhere.
+  private static final class Hinted<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final Peers peers;
+
+    Hinted(ServerCall<A, B> call, Peers peers) {
+      super(call);
+      this.peers = peers;
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (status.getCode() == Status.Code.UNAVAILABLE) {
+        ErrorTrailer.name(trailers, AdvertisedServers.serverList(peers));
+      }
+      super.close(status, trailers);
+    }
+  }
+}

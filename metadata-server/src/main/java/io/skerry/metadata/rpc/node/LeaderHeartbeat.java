@@ -1,0 +1,115 @@
+package io.skerry.metadata.rpc.node;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.heartbeat.HeartbeatSource;
+import io.skerry.daemon.heartbeat.NodeProfile;
+import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.metadata.membership.PeerHeartbeatSender;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Elsewhere;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Heard;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Refused;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Removed;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.ShowKey;
+import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.rpc.HeartbeatReply;
+import io.skerry.proto.rpc.HeartbeatRequest;
+import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Heartbeats of a metadata server to the leader of group 0, over the connections that Raft uses.
+public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
+  private static final long TIMEOUT_MILLIS = 2_000;
+
+  private final Self self;
+  private final Function<String, Channel> channels;
+  private final HeartbeatSource source;
+
+  /// Who this server is.
+  ///
+  /// @param learner whether it asks to be taken in without a vote
+  public record Self(
+      String cluster,
+      String node,
+      String site,
+      String rack,
+      String address,
+      String joinAddress,
+      boolean learner) {}
+
+  /// @param channels by address
+  public LeaderHeartbeat(
+      Self self,
+      Function<String, Channel> channels,
+      CertificateRenewal certificate,
+      InstantSource clock) {
+    this.self = self;
+    this.channels = channels;
+    var profile =
+        new NodeProfile(
+            self.cluster(), Role.METADATA, self.node(), self.site(), self.rack(), self.address());
+    this.source = new HeartbeatSource(profile, certificate, clock);
+  }
+
+  @Override
+  public PeerHeartbeatSender.Answer report(
+      String leaderAddress, PeerHeartbeatSender.Report report) {
+    try {
+      HeartbeatReply reply =
+          StorageMembershipServiceGrpc.newBlockingStub(channels.apply(leaderAddress))
+              .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+              .heartbeat(request(report));
+      Optional<String> incompatible =
+          FormatLevel.incompatibility(reply.getFormatLevel(), FormatLevel.supported());
+      if (incompatible.isPresent()) {
+        return new Refused(incompatible.get());
+      }
+      source.renewCertificate(reply);
+      return reply.getRemoved() ? new Removed() : answer(reply);
+    } catch (StatusRuntimeException e) {
+      Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
+      ErrorCode code =
+          detail.map(it -> ErrorCode.ofNumber(it.getCode())).orElse(ErrorCode.UNAVAILABLE);
+      if (code == ErrorCode.NOT_LEADER) {
+        return new Elsewhere(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
+      }
+      if (code.retryable() || code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL) {
+        throw e;
+      }
+      return new Refused(detail.map(ErrorDetail::getMessage).orElse(code.text()));
+    }
+  }
+
+  private static PeerHeartbeatSender.Answer answer(HeartbeatReply reply) {
+    return reply.getKeyCheck().isEmpty()
+        ? new Heard(reply.getTimeMillis(), Set.copyOf(reply.getUnfitServersList()))
+        : new ShowKey(reply.getKeyCheck().toByteArray());
+  }
+
+  private HeartbeatRequest request(PeerHeartbeatSender.Report report) {
+    return source
+        .newRequest()
+        .setJoinAddress(self.joinAddress())
+        .setLearner(self.learner())
+        .setStopping(report.stopping())
+        .setKeyFits(report.keyFits())
+        .setStarting(!report.member())
+        .setCapacityBytes(report.disk().capacityBytes())
+        .setFreeBytes(report.disk().freeBytes())
+        .addAllMasterKeys(report.keys().masters())
+        .setMasterVersion(report.keys().version())
+        .setKeyProblem(report.keys().problem())
+        .setDamage(report.damage())
+        .addAllReached(report.reach().reached())
+        .addAllMissed(report.reach().missed())
+        .build();
+  }
+}

@@ -1,0 +1,86 @@
+package io.skerry.metadata.rules.extent;
+
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.InlineBytes;
+import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.InlineCheck;
+import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.chunk.WriteQuorumCheck;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Makes committed chunks of what a session was given and has written. What refers to them is the
+/// caller's part.
+///
+/// @param fileKey that sealed them
+public record ChunkCommitter(
+    Overlay state, long session, int namespace, long fileKey, long bornNanos) {
+  /// Takes a chunk if it is allocated to the session and its copies suffice.
+  ///
+  /// @param fileBytes size of the file that it becomes a part of, with it
+  public void take(NewChunk chunk, long fileBytes) throws RejectedException {
+    Allocation allocation =
+        state
+            .get(Allocation.key(session, chunk.chunk()))
+            .filter(row -> row.namespace() == namespace && row.isChunk())
+            .orElseThrow(() -> notAllocated(chunk.chunk()));
+    Namespace.Policy policy = state.get(Namespace.key(namespace)).orElseThrow().policy();
+    Chunk row =
+        chunk.inline().isPresent()
+            ? kept(policy, chunk, fileBytes)
+            : stored(policy, chunk, allocation);
+    state.delete(allocation.key());
+    state.put(row);
+    FileContent.useKey(state, namespace, fileKey, 1);
+  }
+
+  /// A chunk that storage nodes hold; who of them should have it and does not owes it.
+  private Chunk stored(Namespace.Policy policy, NewChunk chunk, Allocation allocation)
+      throws RejectedException {
+    long incarnation = state.get(ClusterIdentity.only()).orElseThrow().incarnation();
+    WriteQuorumCheck.Verified replicas =
+        new WriteQuorumCheck(state, incarnation, policy).verify(allocation, chunk);
+    int pg = allocation.pg();
+    replicas.missing().forEach(node -> state.put(new MissingReplica(node, pg, chunk.chunk())));
+    return row(chunk, pg, replicas.group().epoch(), replicas.checksum());
+  }
+
+  /// A chunk whose bytes become a row of this group.
+  private Chunk kept(Namespace.Policy policy, NewChunk chunk, long fileBytes)
+      throws RejectedException {
+    NewChunk.Inline inline = chunk.inline().orElseThrow();
+    new InlineCheck(state, policy).verify(chunk, inline, fileBytes);
+    state.put(new InlineBytes(chunk.chunk(), inline.encrypted()));
+    state.add(Counter.Kind.INLINE_BYTES, 0, chunk.length());
+    return row(chunk, Chunk.INLINE, 0, inline.checksum());
+  }
+
+  private Chunk row(NewChunk chunk, int pg, int epoch, int checksum) {
+    int length = chunk.length();
+    return new Chunk(
+        chunk.chunk(),
+        namespace,
+        pg,
+        epoch,
+        fileKey,
+        length,
+        checksum,
+        length,
+        TimeUnit.NANOSECONDS.toMillis(bornNanos),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static RejectedException notAllocated(ChunkId chunk) {
+    return new RejectedException(
+        ErrorCode.NOT_ALLOCATED, "Chunk " + chunk + " is not allocated to this session");
+  }
+}

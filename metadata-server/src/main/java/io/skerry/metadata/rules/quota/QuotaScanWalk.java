@@ -1,0 +1,127 @@
+package io.skerry.metadata.rules.quota;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.DirectoryQuota;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.InodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Has the entries of directories counted where their directories are, depth first, as far as one
+/// command may. Where it stops it leaves {@link Recount} rows, for {@link QuotaScanStep} (ADR
+/// 0079).
+public final class QuotaScanWalk {
+  /// Read again behind each directory that is entered.
+  private static final int PAGE = 32;
+
+  private final Overlay state;
+  private final QuotaTrees trees;
+  private final long quota;
+  private final Deque<QuotaScan> path = new ArrayDeque<>();
+
+  /// Of files with several names, how many of them were not met.
+  private final Map<InodeId, Integer> namesLeft = new TreeMap<>();
+
+  private int rowsLeft;
+
+  /// @param quota the directory that gets its first one
+  /// @param maxRows inodes and extents to look at, about
+  public QuotaScanWalk(Overlay state, long quota, int maxRows) {
+    this.state = state;
+    this.trees = new QuotaTrees(state);
+    this.quota = quota;
+    this.rowsLeft = maxRows;
+  }
+
+  /// Has an inode, with all below it, counted by a directory.
+  ///
+  /// @return whether nothing is left for later
+  public boolean count(Inode top, long by) throws RejectedException {
+    return !take(top, by) || resume(begun(top));
+  }
+
+  /// Goes on where a walk has stopped.
+  ///
+  /// @return whether nothing of that is left for later
+  public boolean resume(QuotaScan from) throws RejectedException {
+    path.push(from);
+    while (!path.isEmpty() && rowsLeft > 0) {
+      QuotaScan at = path.pop();
+      Optional<Inode> directory = state.get(Inode.key(at.namespace(), at.directory()));
+      if (directory.isPresent()) {
+        page(at, directory.get().extras().quota());
+      }
+    }
+    path.forEach(state::put);
+    return path.isEmpty();
+  }
+
+  /// Whether a file has been met that has names where the walk has not been.
+  public boolean namesElsewhere() {
+    return namesLeft.values().stream().anyMatch(left -> left > 0);
+  }
+
+  private void page(QuotaScan at, long by) throws RejectedException {
+    int seen = 0;
+    for (Dentry entry : state.scan(at.rest(), PAGE)) {
+      Inode child = state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+      boolean enter = take(child, by);
+      if (enter || ++seen == PAGE || rowsLeft <= 0) {
+        path.push(new QuotaScan(at.namespace(), at.directory(), Optional.of(entry.name())));
+        if (enter) {
+          path.push(begun(child));
+        }
+        return;
+      }
+    }
+  }
+
+  /// @return whether it has entries that are now counted elsewhere than it is
+  private boolean take(Inode inode, long by) throws RejectedException {
+    rowsLeft--;
+    boolean linked = !inode.directory() && inode.links() > 1;
+    if (linked) {
+      namesLeft.put(inode.id(), namesLeft.getOrDefault(inode.id(), inode.links()) - 1);
+    }
+
+    if (inode.extras().quota() == by || (linked && !comesIn(inode, by))) {
+      return false;
+    }
+    if (inode.extras().quota() == inode.id().value()) {
+      trees.moveUnder(inode, by);
+      return false;
+    }
+    state.put(inode.withExtras(inode.extras().withQuota(by)));
+    rowsLeft -= trees.extents(inode);
+    return inode.directory() && inode.children() > 0;
+  }
+
+  /// No name takes a file out of a quota in which it may have another one.
+  private boolean comesIn(Inode file, long by) {
+    long from = file.extras().quota();
+    long counting = scannedDirectory(state, file.namespace());
+    return by == quota
+        && ((counting != 0 && counting != quota)
+            || state
+                .get(DirectoryQuota.key(file.namespace(), new InodeId(quota)))
+                .filter(row -> row.outer() == from)
+                .isPresent());
+  }
+
+  private static QuotaScan begun(Inode directory) {
+    return new QuotaScan(directory.namespace(), directory.id(), Optional.empty());
+  }
+
+  /// The inode of the directory that is being counted in a namespace; 0 for none.
+  public static long scannedDirectory(StateReader state, int namespace) {
+    return state.get(Counter.key(Counter.Kind.RECOUNTED, namespace)).map(Counter::last).orElse(0L);
+  }
+}

@@ -1,0 +1,69 @@
+package io.skerry.metadata.rules.quota;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+
+/// Whether things must leave the trash of a namespace before their time: its quota has refused
+/// somebody who would have had room without them, or is nearly used up.
+public final class TrashEviction {
+  /// A quota is nearly used up when less than this part of it is left.
+  private static final int SPARE = 16;
+
+  private TrashEviction() {}
+
+  /// Notes that a change was refused. What would not even fit into an empty namespace is not worth
+  /// anybody's trash.
+  ///
+  /// @param full what there is too much of
+  /// @param missing so much more of it the change would have brought
+  public static void want(Overlay state, Counter full, long missing) {
+    int namespace = full.scope();
+    Namespace.Quota quota = state.get(Namespace.key(namespace)).orElseThrow().quota();
+    boolean bytes = full.kind() == Counter.Kind.BYTES_LIVE;
+    if (isTrashEmpty(state, namespace) || missing > (bytes ? quota.bytes() : quota.inodes())) {
+      return;
+    }
+    Counter.Kind kind = bytes ? Counter.Kind.ROOM_WANTED : Counter.Kind.INODES_WANTED;
+    state.put(new Counter(kind, namespace, Math.max(missing, last(state, kind, namespace))));
+  }
+
+  /// Whether more has to go.
+  public static boolean lacking(StateReader state, Namespace namespace) {
+    int id = namespace.id();
+    return lacking(
+            last(state, Counter.Kind.BYTES_LIVE, id),
+            last(state, Counter.Kind.ROOM_WANTED, id),
+            namespace.quota().bytes())
+        || lacking(
+            last(state, Counter.Kind.INODES_LIVE, id),
+            last(state, Counter.Kind.INODES_WANTED, id),
+            namespace.quota().inodes());
+  }
+
+  private static boolean lacking(long holds, long wanted, long limit) {
+    return limit != 0 && holds + Math.max(wanted, limit / SPARE) > limit;
+  }
+
+  /// Whether somebody was refused and nobody has forgotten it since.
+  public static boolean noted(StateReader state, int namespace) {
+    return last(state, Counter.Kind.ROOM_WANTED, namespace) > 0
+        || last(state, Counter.Kind.INODES_WANTED, namespace) > 0;
+  }
+
+  public static void forget(Overlay state, int namespace) {
+    state.delete(Counter.key(Counter.Kind.ROOM_WANTED, namespace));
+    state.delete(Counter.key(Counter.Kind.INODES_WANTED, namespace));
+  }
+
+  private static long last(StateReader state, Counter.Kind kind, int namespace) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  }
+
+  /// Whether the trash of a namespace is known to hold nothing.
+  public static boolean isTrashEmpty(StateReader state, int namespace) {
+    return last(state, Counter.Kind.TRASH_GONE, namespace)
+        == last(state, Counter.Kind.TRASH, namespace);
+  }
+}

@@ -1,0 +1,103 @@
+package io.skerry.metadata.server;
+
+import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyServiceException;
+import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.store.Directories;
+import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.net.HostPort;
+import io.skerry.transport.security.PeerIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+
+/// A certificate without a running cluster, for when those have ended that it takes to get one (ADR
+/// 0088). Who has a server's data and the master key has the authority anyway.
+///
+/// @param role `admin` or `metadata`
+/// @param dir for the three files
+public record OfflineCertificateIssuer(String role, String name, Path dir) {
+  /// Writes it in this process.
+  ///
+  /// @throws IOException if that is refused, with one line for a person
+  public void write(Path masterKey, Path data) throws IOException {
+    try {
+      run(masterKey, data, InstantSource.system());
+    } catch (StartRefusedException e) {
+      throw new IOException(e.line(), e);
+    }
+  }
+
+  /// @param data directory of a metadata server that does not run
+  /// @throws StartRefusedException if nothing was written
+  void run(Path masterKey, Path data, InstantSource clock) throws StartRefusedException {
+    if (Files.exists(dir) || dir.startsWith(data)) {
+      throw new StartRefusedException(dir + ": name a new directory outside of " + data);
+    }
+    try {
+      KeyRing keys = new KeyRing(KeyStore.open(masterKey));
+      QuorumLossRecovery.withRoot(data, Directories.parent(dir), root -> issue(root, keys, clock));
+    } catch (IOException | KeyServiceException | StoreFailedException e) {
+      throw new StartRefusedException("no certificate was written: " + e, e);
+    }
+  }
+
+  private void issue(StateReader root, KeyRing keys, InstantSource clock)
+      throws IOException, StartRefusedException {
+    String cluster =
+        root.get(ClusterIdentity.only())
+            .orElseThrow(
+                () -> new StartRefusedException("this server has never had the rows of group 0"))
+            .cluster();
+    Secret key = newest(root, Secret.Kind.AUTHORITY_KEY);
+    if (!keys.unwraps(newest(root, Secret.Kind.MAC).wrapped())) {
+      throw new StartRefusedException("the master key is not that of cluster " + cluster);
+    }
+    boolean admin = role.equals(Role.ADMIN.word());
+    List<String> hosts = admin ? administrator(root) : server(root);
+    PeerIdentity identity = new PeerIdentity(cluster, admin ? Role.ADMIN : Role.METADATA, name);
+    try {
+      CertificateAuthority authority =
+          keys.authority(key, newest(root, Secret.Kind.AUTHORITY_CERTIFICATE));
+      new ServerDirectories(new SecureRandom(), clock)
+          .writeIdentity(dir, identity, authority, hosts);
+    } catch (GeneralSecurityException e) {
+      throw new StartRefusedException(
+          "the cluster's authority cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  private static Secret newest(StateReader root, Secret.Kind kind) {
+    return root.scan(Secret.of(kind), Integer.MAX_VALUE).getLast();
+  }
+
+  /// @return the hosts that his certificate names
+  private List<String> administrator(StateReader root) throws StartRefusedException {
+    if (root.get(User.key(name)).isEmpty()) {
+      throw new StartRefusedException("the cluster has no user \"" + name + '"');
+    }
+    return List.of();
+  }
+
+  /// @return the hosts that its certificate names
+  private List<String> server(StateReader root) throws StartRefusedException {
+    return root.scan(Peer.all(), Integer.MAX_VALUE).stream()
+        .filter(peer -> peer.name().equals(name) && peer.present())
+        .map(peer -> List.of(HostPort.parse(peer.address()).host()))
+        .findFirst()
+        .orElseThrow(
+            () -> new StartRefusedException("the cluster has no metadata server \"" + name + '"'));
+  }
+}

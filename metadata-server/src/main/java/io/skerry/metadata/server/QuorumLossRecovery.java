@@ -1,0 +1,236 @@
+package io.skerry.metadata.server;
+
+import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.backup.BackupHeader;
+import io.skerry.metadata.backup.BackupScan;
+import io.skerry.metadata.backup.RecoveredRows;
+import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.BackupPins;
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.raft.RecoveredReplica;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyServiceException;
+import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.security.KeyWrap;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.store.Directories;
+import io.skerry.metadata.store.StoreFailedException;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Makes a backup out of the data of stopped metadata servers, when too few are left for a majority
+/// (ADR 0077). Changes nothing of theirs.
+final class QuorumLossRecovery implements AutoCloseable {
+  private final Path scratch;
+  private final List<Path> servers;
+  private final List<DataLock> locks = new ArrayList<>();
+  private final List<RecoveredReplica> opened = new ArrayList<>();
+  private final List<View> views = new ArrayList<>();
+  private final List<String> report = new ArrayList<>();
+
+  private QuorumLossRecovery(Path scratch, List<Path> servers) {
+    this.scratch = scratch;
+    this.servers = servers;
+  }
+
+  /// @param servers data directories
+  /// @return lines for a person: what was taken from where
+  /// @throws StartRefusedException if no backup was written
+  static List<String> run(Path file, Path masterKey, List<Path> servers, InstantSource clock)
+      throws StartRefusedException {
+    Path dir = Directories.parent(file);
+    if (Files.exists(file) || !Files.isDirectory(dir)) {
+      throw new StartRefusedException(file + ": name a new file in a directory that exists");
+    }
+    for (Path data : servers) {
+      if (dir.startsWith(data.toAbsolutePath())) {
+        throw new StartRefusedException(file + ": name a file outside of " + data);
+      }
+    }
+    try (QuorumLossRecovery salvage =
+        new QuorumLossRecovery(Files.createTempDirectory(dir, "salvaging-"), servers)) {
+      KeyRing keys = new KeyRing(KeyStore.open(masterKey));
+      salvage.lock();
+      Files.move(salvage.write(salvage.reading(keys, clock.millis())), file);
+      Directories.force(dir);
+      return salvage.report;
+    } catch (IOException | KeyServiceException | StoreFailedException e) {
+      throw new StartRefusedException(
+          "no backup was written: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
+    }
+  }
+
+  /// What is done with the rows of group 0.
+  interface RootUse {
+    void with(StateReader root) throws IOException, StartRefusedException;
+  }
+
+  /// Shows group 0 as a stopped server has it.
+  ///
+  /// @param dir where a copy of it lies meanwhile
+  static void withRoot(Path data, Path dir, RootUse use) throws IOException, StartRefusedException {
+    try (QuorumLossRecovery salvage =
+        new QuorumLossRecovery(Files.createTempDirectory(dir, "reading-"), List.of(data))) {
+      salvage.lock();
+      use.with(salvage.rows(salvage.newest(0)));
+    }
+  }
+
+  private void lock() throws StartRefusedException {
+    for (Path data : servers) {
+      if (!DataLock.known(data)) {
+        throw new StartRefusedException(
+            data + " is not the data directory of a metadata server that has run");
+      }
+      locks.add(DataLock.take(data));
+    }
+  }
+
+  private BackupScan reading(KeyRing keys, long now) throws IOException, StartRefusedException {
+    RecoveredReplica zero = newest(0);
+    Overlay root = new Overlay(rows(zero));
+    ClusterIdentity cluster =
+        root.get(ClusterIdentity.only())
+            .orElseThrow(
+                () ->
+                    new StartRefusedException(
+                        "none of these servers has ever had the rows of group 0"));
+    Replicas.requireFormat(cluster.formatLevel());
+    List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
+    if (!keys.unwraps(KeyRing.newest(macs).wrapped())) {
+      throw new StartRefusedException("the master key is not that of cluster " + cluster.cluster());
+    }
+    long id = root.next(Counter.Kind.BACKUP, 0);
+    report.add("last backup that it knows of: " + (id == 1 ? "none" : Long.toString(id - 1)));
+    root.put(new Backup(id, now, now, "salvage", false));
+    BackupPins holds = new BackupPins(List.of(new BackupPins.Hold(id, BackupPins.ANY)));
+
+    int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+    while (anywhere(last + 1)) {
+      root.put(MetadataGroup.usual(++last));
+    }
+    List<BackupScan.Source> sources = new ArrayList<>();
+    for (int group = 1; group <= last; group++) {
+      RecoveredReplica data =
+          group <= cluster.dataGroups() || anywhere(group) ? newest(group) : empty(cluster, group);
+      data.change(List.of(new Change.Put(holds)));
+      sources.add(new BackupScan.Source(data.identity(), rows(data)));
+    }
+    List<View> data = sources.stream().map(BackupScan.Source::rows).toList();
+    RecoveredRows.catchUp(root, data);
+    root.scan(Namespace.all(), Integer.MAX_VALUE)
+        .forEach(namespace -> examine(namespace, root, data.get(namespace.group() - 1)));
+    zero.change(root.changes());
+    sources.add(new BackupScan.Source(zero.identity(), rows(zero)));
+
+    byte[] key = KeyWrap.newKey(new SecureRandom());
+    byte[] wrapped = keys.master(macs).wrap(key);
+    return new BackupScan(
+        new BackupHeader(id, cluster.cluster(), cluster.incarnation(), last, now, wrapped),
+        key,
+        sources);
+  }
+
+  private void examine(Namespace namespace, Overlay root, StateReader data) {
+    if (data.get(namespace.key()).isEmpty()) {
+      report.add("warning: nothing of /" + namespace.name() + " has come here; it will be empty");
+    } else if (RecoveredRows.giveUpKeys(root, data, namespace)) {
+      report.add("warning: a key of /" + namespace.name() + " is gone; files may be unreadable");
+    }
+  }
+
+  private View rows(RecoveredReplica replica) {
+    views.add(replica.rows());
+    return views.getLast();
+  }
+
+  private boolean anywhere(int group) {
+    return servers.stream().anyMatch(data -> Files.isDirectory(dir(data, group)));
+  }
+
+  private static Path dir(Path data, int group) {
+    return data.resolve("group-" + group);
+  }
+
+  /// One that had just been made.
+  private RecoveredReplica empty(ClusterIdentity cluster, int group) {
+    GroupIdentity identity = new GroupIdentity(cluster.cluster(), group, cluster.incarnation());
+    opened.add(RecoveredReplica.empty(dir(scratch, group), identity));
+    return opened.getLast();
+  }
+
+  private RecoveredReplica newest(int group) throws IOException, StartRefusedException {
+    List<RecoveredReplica> found = new ArrayList<>();
+    List<String> unread = new ArrayList<>();
+    for (int i = 0; i < servers.size(); i++) {
+      Path source = dir(servers.get(i), group);
+      Path copy = scratch.resolve(group + "-" + i);
+      Directories.copy(source, copy); // a lack of room or rights is no reason to take an older one
+      try {
+        found.add(read(source, copy));
+        found.getLast().damage().ifPresent(reason -> report.add("warning: " + reason));
+      } catch (IOException e) {
+        unread.add(source + ": " + e.getMessage());
+      }
+    }
+    if (found.isEmpty()) {
+      throw new StartRefusedException(
+          "group " + group + " cannot be read: " + String.join("; ", unread));
+    }
+    RecoveredReplica newest = RecoveredReplica.newest(found);
+    unread.forEach(reason -> report.add("warning: passed over " + reason));
+    report.add("group " + group + " from " + newest.describe());
+    return newest;
+  }
+
+  private RecoveredReplica read(Path source, Path copy) throws IOException, StartRefusedException {
+    if (!Files.isDirectory(source)) {
+      throw new IOException("it is not there");
+    }
+    opened.add(RecoveredReplica.read(source, copy));
+    GroupIdentity first = opened.getFirst().identity();
+    GroupIdentity found = opened.getLast().identity();
+    if (!found.cluster().equals(first.cluster()) || found.incarnation() != first.incarnation()) {
+      throw new StartRefusedException(source + " is of " + found + ", others are of " + first);
+    }
+    return opened.getLast();
+  }
+
+  private Path write(BackupScan reading) throws IOException {
+    Path file = Files.createTempFile(scratch, "backup", "");
+    try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
+      while (!reading.ended()) {
+        byte[] part = reading.next();
+        out.writeInt(part.length);
+        out.write(part);
+      }
+    }
+    Directories.force(file);
+    return file;
+  }
+
+  @Override
+  public void close() throws IOException {
+    views.forEach(View::close);
+    opened.forEach(RecoveredReplica::close);
+    for (DataLock lock : locks) {
+      lock.close();
+    }
+    Directories.delete(scratch);
+  }
+}

@@ -1,0 +1,150 @@
+package io.skerry.metadata.server;
+
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.ConfigTemplate;
+import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.MetadataConfig.InitialPeer;
+import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.metadata.security.SecretFiles;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.net.HostPort;
+import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Writes the folders of a cluster's first metadata servers and the administrator's identity.
+/// Overwrites nothing.
+final class ServerDirectories {
+  private static final String LISTEN_EVERYWHERE = "0.0.0.0";
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private final SecureRandom random;
+  private final InstantSource clock;
+
+  ServerDirectories(SecureRandom random, InstantSource clock) {
+    this.random = random;
+    this.clock = clock;
+  }
+
+  /// What all servers have in common.
+  ///
+  /// @param bootstrap file that the first leader begins an empty cluster with, below the folder of
+  ///   a server
+  record Cluster(String name, long incarnation, int dataGroups, Optional<String> bootstrap) {}
+
+  /// 32 bits of time and 16 of chance.
+  long newIncarnation() {
+    return (clock.instant().getEpochSecond() & 0xffff_ffffL) << 16 | random.nextInt(1 << 16);
+  }
+
+  static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws StartRefusedException {
+    try {
+      if (!CertificateAuthority.label(spec.admin().name())) {
+        throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is no name");
+      }
+      List<InitialPeer> voters = new ArrayList<>();
+      for (InitSpec.Server server : spec.metadata()) {
+        voters.add(
+            new InitialPeer(
+                server.node(),
+                new HostPort(server.host(), server.port()),
+                new HostPort(server.host(), server.joinPort())));
+      }
+      List<MetadataConfig> configs = new ArrayList<>();
+      for (InitSpec.Server server : spec.metadata()) {
+        configs.add(config(spec, server, cluster, voters));
+      }
+      return configs;
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException("specification: " + e.getMessage(), e);
+    }
+  }
+
+  private static MetadataConfig config(
+      InitSpec spec, InitSpec.Server server, Cluster cluster, List<InitialPeer> voters) {
+    if (!CertificateAuthority.host(server.host())) {
+      throw new IllegalArgumentException("host \"" + server.host() + "\" is no name or address");
+    }
+    String bind = server.host().startsWith("127.") ? server.host() : LISTEN_EVERYWHERE;
+    Map<String, Object> values = new HashMap<>();
+    values.put("cluster", cluster.name());
+    values.put("incarnation", cluster.incarnation());
+    values.put("node", server.node());
+    values.put("site", server.site());
+    values.put("rack", server.rack());
+    values.put("listen", new HostPort(bind, server.port()));
+    values.put("advertise", new HostPort(server.host(), server.port()));
+    values.put("joinListen", new HostPort(bind, server.joinPort()));
+    values.put("joinAdvertise", new HostPort(server.host(), server.joinPort()));
+    values.put("statusListen", new HostPort(LOOPBACK, server.statusPort()));
+    values.put("dataGroups", cluster.dataGroups());
+    values.put("initialPeers", voters);
+    values.put("masterKey", masterKey(spec, server));
+    values.put("bootstrap", cluster.bootstrap());
+    String text = ConfigTemplate.render(MetadataConfig.class, values);
+    return ConfigBinder.parse(MetadataConfig.class, server.node(), text, Path.of(""));
+  }
+
+  /// Relative where the key lies beside the server's folder: both may then be copied to any place.
+  private static Path masterKey(InitSpec spec, InitSpec.Server server) {
+    Path beside = server.directory().getParent();
+    return beside != null && spec.masterKey().startsWith(beside)
+        ? server.directory().relativize(spec.masterKey())
+        : spec.masterKey();
+  }
+
+  static void refuseExisting(InitSpec spec, List<Path> others) throws StartRefusedException {
+    List<Path> places = new ArrayList<>(others);
+    places.add(spec.admin().directory().resolve("key.pem"));
+    for (InitSpec.Server server : spec.metadata()) {
+      places.add(server.directory().resolve("conf"));
+      places.add(server.directory().resolve("data"));
+    }
+    for (Path place : places) {
+      if (Files.exists(place)) {
+        throw new StartRefusedException(place + " exists already; init overwrites nothing");
+      }
+    }
+  }
+
+  void writeServer(InitSpec.Server server, MetadataConfig config, CertificateAuthority authority)
+      throws IOException, GeneralSecurityException {
+    Path conf = server.directory().resolve("conf");
+    PeerIdentity identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
+    writeIdentity(conf.resolve("tls"), identity, authority, List.of(server.host()));
+    Files.writeString(conf.resolve("metadata.yaml"), ConfigTemplate.render(config));
+  }
+
+  void writeIdentity(
+      Path dir, PeerIdentity identity, CertificateAuthority authority, List<String> hosts)
+      throws IOException, GeneralSecurityException {
+    KeyPair pair = CertificateAuthority.newKeyPair();
+    X509Certificate certificate =
+        authority.issue(identity, pair.getPublic(), hosts, clock.instant());
+    SecretFiles.create(
+        dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
+    Files.writeString(
+        dir.resolve("certificate.pem"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
+    Files.writeString(
+        dir.resolve("authority.pem"),
+        Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,155 @@
+package io.skerry.metadata.server;
+
+import io.skerry.daemon.config.ConfigBinder;
+import io.skerry.daemon.config.Key;
+import io.skerry.daemon.config.SharedKeys;
+import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.placement.PlacementSimulation;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Says what would move if storage nodes came and went: `simulate --spec FILE`.
+///
+/// The file is JSON with the keys of {@link Spec}.
+final class SimulationTool {
+  private static final double TEBIBYTE = 1L << 40;
+  private static final String ROW = "%-8s %7s %7s %18s %12s %14s";
+
+  private final List<Node> there = new ArrayList<>();
+  private final List<Node> added = new ArrayList<>();
+  private final List<Integer> drained = new ArrayList<>();
+  private final PlacementSimulation.Rules rules;
+  private final long contentBytes;
+  private final boolean json;
+
+  /// The cluster to simulate.
+  ///
+  /// @param sites replicas per site, such as `berlin=2,paris=1`; overrides `copies`
+  record Spec(
+      @Key Optional<String> sites,
+      @Key(defaultValue = "3") int replicas,
+      @Key(defaultValue = SharedKeys.DEFAULT_PLACEMENT_GROUPS) int groupsPerNode,
+      @Key(defaultValue = SharedKeys.DEFAULT_REBALANCE_THRESHOLD) int balancePercent,
+      @Key long contentBytes,
+      @Key(defaultValue = "table") String output,
+      @Key List<NodeSpec> nodes) {}
+
+  /// A simulated storage node.
+  ///
+  /// @param change `none`, `added` or `drained`
+  record NodeSpec(
+      @Key String name,
+      @Key String site,
+      @Key String rack,
+      @Key long capacityBytes,
+      @Key(defaultValue = "none") String change) {}
+
+  private SimulationTool(Spec spec) throws StartRefusedException {
+    SiteReplicas sites = sites(spec.sites().orElse(""));
+    rules =
+        new PlacementSimulation.Rules(
+            sites.anywhere() ? spec.replicas() : sites.ofReplicas().size(),
+            sites,
+            spec.groupsPerNode(),
+            spec.balancePercent());
+    contentBytes = spec.contentBytes();
+    json = spec.output().equals("json");
+    spec.nodes().forEach(this::take);
+  }
+
+  private static SiteReplicas sites(String text) throws StartRefusedException {
+    try {
+      return text.isEmpty() ? SiteReplicas.ANYWHERE : SiteReplicas.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private void take(NodeSpec entry) {
+    int id = there.size() + added.size() + 1;
+    long capacity = entry.capacityBytes();
+    Node node =
+        new Node(
+            id,
+            entry.name(),
+            Role.STORAGE,
+            new Node.Place(entry.site(), entry.rack()),
+            "",
+            true,
+            new Node.Space(capacity, capacity));
+    String change = entry.change();
+    if (change.equals("added")) {
+      added.add(node);
+      return;
+    }
+    there.add(node);
+    if (change.equals("drained")) {
+      drained.add(id);
+    }
+  }
+
+  /// What is to be printed.
+  static List<String> lines(Path spec) throws StartRefusedException {
+    return new SimulationTool(ConfigBinder.read(Spec.class, spec)).lines();
+  }
+
+  private List<String> lines() throws StartRefusedException {
+    PlacementSimulation trial;
+    try {
+      trial = new PlacementSimulation(there, List.of(), contentBytes, rules);
+    } catch (IllegalArgumentException e) {
+      throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+    }
+    PlacementSimulation.Result now = trial.change(List.of(), List.of());
+    PlacementSimulation.Result then = trial.change(added, drained);
+    if (then.undrained() > 0) {
+      throw new StartRefusedException(
+          ("%d of the nodes could not be drained: too few, or too full ones, would be left for %s"
+                  + "; add some")
+              .formatted(
+                  then.undrained(),
+                  rules.sites().anywhere() ? rules.replicas() + " copies" : rules.sites()));
+    }
+    if (json) {
+      return List.of("{\"now\":" + json(now) + ",\"then\":" + json(then) + "}");
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(ROW.formatted("", "nodes", "groups", "used %: min-max", "moved TiB", "to one node"));
+    lines.add(row("now", now));
+    lines.add(row("then", then));
+    if (then.highest() > 100) {
+      lines.add("The contents do not fit: a node would need more than its disk. Add nodes.");
+    }
+    return lines;
+  }
+
+  private static String row(String when, PlacementSimulation.Result result) {
+    return ROW.formatted(
+        when,
+        result.nodes(),
+        result.groups(),
+        String.format(Locale.ROOT, "%.1f - %.1f", result.lowest(), result.highest()),
+        String.format(Locale.ROOT, "%.2f", result.moved() / TEBIBYTE),
+        String.format(Locale.ROOT, "%.2f", result.movedToOne() / TEBIBYTE));
+  }
+
+  private static String json(PlacementSimulation.Result result) {
+    return String.format(
+        Locale.ROOT,
+        "{\"nodes\":%d,\"placementGroups\":%d,\"usedPercentMin\":%.2f,\"usedPercentAverage\":%.2f,"
+            + "\"usedPercentMax\":%.2f,\"movedBytes\":%d,\"movedBytesToOneNode\":%d}",
+        result.nodes(),
+        result.groups(),
+        result.lowest(),
+        result.average(),
+        result.highest(),
+        result.moved(),
+        result.movedToOne());
+  }
+}

@@ -1,0 +1,61 @@
+package io.skerry.metadata.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.keys.RewrapFileKeys;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.Overlay;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Group 0 learns from data groups that have seen a later state of it, and from no others.
+class RecoveredRowsTest {
+  private final Overlay data = new Overlay(new Scene().store());
+  private final Overlay root = new Overlay(new MemoryStore());
+  private final Namespace namespace = data.scan(Namespace.all(), 1).getFirst();
+
+  @Test
+  void nodesPlacesAndKeysThatFilesRestOnComeBack() {
+    Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
+    root.put(namespace);
+    data.put(rotated);
+
+    RecoveredRows.catchUp(root, List.of(data));
+
+    assertEquals(data.scan(Node.all(), 99), root.scan(Node.all(), 99));
+    assertEquals(data.scan(PlacementGroup.all(), 99), root.scan(PlacementGroup.all(), 99));
+    assertEquals(data.get(MapVersion.only()), root.get(MapVersion.only()));
+    assertEquals(Optional.of(rotated), root.get(namespace.key()));
+    assertEquals(
+        List.of(new RetiredKey(namespace.id(), namespace.keyVersion(), namespace.wrappedKey())),
+        root.scan(RetiredKey.all(), 99));
+    assertTrue(root.next(Counter.Kind.NODE, 0) > data.scan(Node.all(), 99).getLast().id());
+  }
+
+  @Test
+  void anErasedKeyDoesNotComeBackFromAGroupThatIsBehind() {
+    root.put(new MapVersion(data.get(MapVersion.only()).orElseThrow().version() + 1));
+    root.put(namespace.withKey(new byte[0], namespace.keyVersion()));
+
+    RecoveredRows.catchUp(root, List.of(data));
+
+    assertTrue(root.get(namespace.key()).orElseThrow().erased());
+  }
+
+  @Test
+  void nobodyWaitsForAKeyThatIsGone() {
+    Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
+    assertTrue(RecoveredRows.giveUpKeys(root, data, rotated));
+    assertFalse(RewrapFileKeys.lacksKey(root, data, rotated));
+  }
+}

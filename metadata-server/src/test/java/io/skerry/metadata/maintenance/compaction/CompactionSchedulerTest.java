@@ -1,0 +1,119 @@
+package io.skerry.metadata.maintenance.compaction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.model.CompactionCandidate;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.rules.extent.CompactionRange;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.InodeId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Workers get areas one after the other, each for a while, and no area hides another.
+final class CompactionSchedulerTest {
+  private static final long NOW = 1_000_000_000;
+  private static final int MANY = 5_000;
+
+  private final MemoryStore store = new MemoryStore();
+  private final CompactionScheduler scheduler = new CompactionScheduler();
+
+  private CompactionCandidate area(int inode, int pieces, long grownMillis) {
+    CompactionCandidate area =
+        new CompactionCandidate(1, new InodeId(inode), 0, pieces, grownMillis);
+    store.commit(store.appliedIndex() + 1, List.of(new Change.Put(area)));
+    return area;
+  }
+
+  @Test
+  void eachAreaIsOneWorkersUntilItsLeaseEnds() {
+    CompactionCandidate first = area(1, 100, 0);
+    CompactionCandidate second = area(2, 100, 0);
+
+    assertEquals(Optional.of(first), scheduler.take(store, NOW));
+    assertEquals(Optional.of(second), scheduler.take(store, NOW));
+    assertFalse(scheduler.waiting(store, NOW));
+    assertEquals(Optional.empty(), scheduler.take(store, NOW));
+    scheduler.finished(second.key(), false, NOW);
+    assertEquals(Optional.of(second), scheduler.take(store, NOW));
+    assertTrue(scheduler.waiting(store, NOW + CompactionScheduler.LEASE.toMillis()));
+    assertEquals(
+        Optional.of(first), scheduler.take(store, NOW + CompactionScheduler.LEASE.toMillis()));
+  }
+
+  @Test
+  void whereSomebodyWritesNobodyWorksUntilItIsWorthIt() {
+    area(1, 100, NOW - 100);
+    assertFalse(scheduler.waiting(store, NOW));
+    assertTrue(scheduler.waiting(store, NOW + 10_000));
+    CompactionCandidate busy = area(2, MANY, NOW - 100);
+    assertEquals(Optional.of(busy), scheduler.take(store, NOW));
+  }
+
+  @Test
+  void stepsGetSmallerWhereSomebodyComesInBetween() {
+    CompactionCandidate area = area(1, MANY, 0);
+    List<Extent> extents =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> new Extent(1, area.inode(), i, new ChunkId(1, i), 0, 1))
+            .toList();
+    CompactionRange whole = new CompactionRange(extents);
+    long now = NOW;
+    for (int expected : new int[] {1_000, 512, 256, 128, 64, 32, 32}) {
+      assertEquals(Optional.of(area), scheduler.take(store, now));
+      assertEquals(expected, scheduler.part(area, whole).extents().size());
+      scheduler.finished(area.key(), /* changed= */ true, now);
+      assertFalse(scheduler.waiting(store, now));
+      now += 1_000;
+    }
+    assertEquals(Optional.of(area), scheduler.take(store, now));
+    scheduler.finished(area.key(), /* changed= */ false, now);
+    assertEquals(64, scheduler.part(area, whole).extents().size());
+  }
+
+  @Test
+  void moreAreasThanOneLookSeesAreAllReached() {
+    for (int i = 1; i <= 2 * MANY; i++) {
+      area(i, 100, i == 2 * MANY ? 0 : NOW);
+    }
+    Optional<CompactionCandidate> found = Optional.empty();
+    for (int look = 0; look < 3 && found.isEmpty(); look++) {
+      found = scheduler.take(store, NOW);
+    }
+    assertEquals(new InodeId(2 * MANY), found.orElseThrow().inode());
+  }
+
+  @Test
+  void filesThatKeepComingHideNoOlder() {
+    CompactionCandidate old = area(1, 100, 0);
+    int turns = 0;
+    for (int inode = 2; inode < 200; inode++) {
+      area(inode, 100, 0);
+      if (scheduler.take(store, NOW).equals(Optional.of(old))) {
+        scheduler.finished(old.key(), /* changed= */ false, NOW);
+        turns++;
+      }
+    }
+    assertTrue(turns > 1);
+  }
+
+  @Test
+  void manyAreasThatAreNeverDoneAllGetTheirTurn() {
+    Set<CompactionCandidate> waiting = new HashSet<>();
+    IntStream.rangeClosed(1, 300).forEach(inode -> waiting.add(area(inode, 100, 0)));
+    for (int turn = 0; turn < 900; turn++) {
+      CompactionCandidate area = scheduler.take(store, NOW).orElseThrow();
+      scheduler.finished(area.key(), /* changed= */ false, NOW);
+      waiting.remove(area);
+    }
+    assertEquals(Set.of(), waiting);
+  }
+}

@@ -1,0 +1,118 @@
+package io.skerry.metadata.maintenance.erasure;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.SiteReplicas;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Chunks are found when they are old enough, each for one worker at a time.
+class ErasureCodingSchedulerTest {
+  private static final int LENGTH = 1 << 20;
+  private static final long BORN = 1_000_000_000;
+  private static final long AGE = 60_000;
+  private static final ChunkId FIRST = ChunkId.of(1, 1, 1);
+  private static final ChunkId SECOND = ChunkId.of(1, 1, 2);
+
+  private final MemoryStore store = new MemoryStore();
+  private final ErasureCodingScheduler scheduler = new ErasureCodingScheduler();
+  private int index;
+
+  private void put(Change change) {
+    store.commit(++index, List.of(change));
+  }
+
+  private void code(Optional<Namespace.CodingRule> rule) {
+    Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 16 << 20);
+    put(
+        new Change.Put(
+            new Namespace(1, "demo", 0, 0, 0, 1, policy, new byte[] {1}, 1).withCoding(rule)));
+  }
+
+  private void write(ChunkId id, int length) {
+    put(
+        new Change.Put(
+            new Chunk(
+                id, 1, 3, 1, 1, length, 7, length, BORN, Optional.empty(), Optional.empty())));
+  }
+
+  private Optional<ChunkId> take(long nowMillis) {
+    return scheduler.take(store, nowMillis).map(due -> due.chunk().id());
+  }
+
+  @Test
+  void eachChunkThatIsOldEnoughIsGivenToOneWorkerAtATime() {
+    write(FIRST, LENGTH);
+    write(SECOND, LENGTH);
+    write(ChunkId.of(1, 1, 3), LENGTH - 1); // too small
+    code(Optional.empty());
+    assertFalse(scheduler.waiting(store, BORN + AGE));
+
+    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    assertFalse(scheduler.waiting(store, BORN + AGE - 1));
+    long now = BORN + 2 * AGE;
+    assertTrue(scheduler.waiting(store, now), "what nobody wanted before is found at once");
+    assertEquals(Optional.of(FIRST), take(now));
+    assertEquals(Optional.of(SECOND), take(now));
+    assertEquals(Optional.empty(), take(now));
+    assertEquals(Optional.empty(), take(now + AGE), "both are being worked at");
+    assertEquals(Optional.of(FIRST), take(now + 4 * AGE), "the worker is lost");
+  }
+
+  @Test
+  void aChunkThatOnlyOneOfSeveralMembersHasWaits() {
+    write(FIRST, LENGTH);
+    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    int pg = store.get(Chunk.key(FIRST)).orElseThrow().pg();
+    List<PlacementGroup.Member> members =
+        List.of(
+            new PlacementGroup.Member(1, PlacementGroup.State.FULL, 1),
+            new PlacementGroup.Member(2, PlacementGroup.State.FILLING, 9));
+    put(new Change.Put(new PlacementGroup(pg, 9, 2, members)));
+    assertEquals(Optional.empty(), take(BORN + 2 * AGE));
+
+    put(new Change.Put(new PlacementGroup(pg, 10, List.of(1, 2))));
+    assertEquals(Optional.of(FIRST), take(BORN + 3 * AGE));
+
+    put(new Change.Put(new PlacementGroup(pg, 11, List.of(1))));
+    assertTrue(
+        new ErasureCodingScheduler().waiting(store, BORN + AGE), "there is nobody else to ask");
+  }
+
+  @Test
+  void chunksForWhichThereAreTooFewNodesAreNotTriedOneByOne() {
+    write(FIRST, LENGTH);
+    write(SECOND, LENGTH);
+    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    long now = BORN + 2 * AGE;
+
+    scheduler.giveBack(scheduler.take(store, now).orElseThrow(), now);
+
+    assertEquals(Optional.empty(), take(now + 2_000));
+    assertEquals(Optional.of(FIRST), take(now + AGE));
+  }
+
+  @Test
+  void aSiteWithoutRoomHoldsUpNoOtherNamespace() {
+    write(FIRST, LENGTH);
+    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    long now = BORN + 2 * AGE;
+    ErasureCodingScheduler.Due due = scheduler.take(store, now).orElseThrow();
+    Namespace bound = due.namespace().withSites(SiteReplicas.parse("a=3"), 2);
+
+    scheduler.giveBack(new ErasureCodingScheduler.Due(due.chunk(), bound, due.rule()), now);
+
+    write(SECOND, LENGTH);
+    assertEquals(Optional.of(SECOND), take(now));
+  }
+}

@@ -1,0 +1,118 @@
+package io.skerry.metadata.maintenance.gc;
+
+import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.fs.MakeDirectory;
+import io.skerry.metadata.command.gc.TrimFeed;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.query.FeedRetention;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.GroupSettings;
+import io.skerry.metadata.raft.TestPki;
+import io.skerry.metadata.raft.TestPorts;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.MutualTls;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A change feed is bounded in bytes, too.
+class FeedSizeTrackerTest {
+  private static final FeedRetention RETENTION = new FeedRetention(Long.MAX_VALUE, 200);
+  private static final long BYTES = RETENTION.bytes();
+
+  private final Scene fixture = new Scene();
+  private final FeedSizeTracker scale = new FeedSizeTracker(NAMESPACE, BYTES);
+
+  private void files(String prefix, int count) {
+    for (int i = 0; i < count; i++) {
+      fixture.file(ALICE, prefix + i, 0644);
+    }
+  }
+
+  /// Ten directories with long names.
+  private String deep() {
+    StringBuilder path = new StringBuilder();
+    for (int i = 0; i < 10; i++) {
+      fixture.directory(ALICE, path.append("d".repeat(250)).toString(), 0755);
+      path.append('/');
+    }
+    return path.toString();
+  }
+
+  private int trimmed(FeedSizeTracker by, int maxRows) {
+    by.weigh(fixture.store(), maxRows);
+    fixture.done(new TrimFeed(NAMESPACE, by.through()));
+    return fixture.store().all(FeedBatch.class).size();
+  }
+
+  @Test
+  void usualEventsStayAndLargeOnesPushTheOldestOut() {
+    files("f", 200);
+    assertEquals(200, trimmed(scale, 1_000));
+    assertEquals(0, scale.weigh(fixture.store(), 1_000), "each row once");
+
+    files(deep(), 100);
+    int left = trimmed(scale, 1_000);
+    assertTrue(left * 2_500L < BYTES && left * 3_200L > BYTES, left + " rows");
+  }
+
+  @Test
+  void aNewLeaderGetsThereInSteps() {
+    files(deep(), 100);
+    scale.weigh(fixture.store(), 1_000);
+    FeedSizeTracker next = new FeedSizeTracker(NAMESPACE, BYTES);
+
+    assertEquals(110, trimmed(next, 1));
+    for (int step = 0; step < 3; step++) {
+      trimmed(next, 1);
+    }
+    assertTrue(next.through() > 0);
+    assertEquals(scale.through(), next.through());
+  }
+
+  /// Neither their age nor their number would let an event go.
+  @Test
+  void aLeaderDropsWhatIsTooManyBytes(@TempDir Path directory) throws Exception {
+    String self = "127.0.0.1:" + TestPorts.next();
+    MutualTls tls = TestPki.shared("skerry-test").identity(Role.METADATA, "m1");
+    GroupSettings settings =
+        new GroupSettings(1, "skerry-test", 7, directory, self, List.of(self), 300, failure -> {})
+            .withReserve(0, submission -> true);
+    try (RaftTransport transport = new RaftTransport(tls, self);
+        GroupReplica replica = GroupReplica.start(settings, transport)) {
+      await().atMost(Duration.ofSeconds(30)).until(replica::leading);
+      ServiceCommands.submit(replica, Scene.adoption(1));
+      String path = "";
+      for (int depth = 0; depth < 40; depth++) {
+        path += "/" + "d".repeat(250);
+        ServiceCommands.submit(
+            replica, new MakeDirectory(fixture.tick(), ALICE, Scene.at(path), Mode.of(0755)));
+      }
+      assertTrue(feedBytes(replica) > BYTES);
+
+      new FeedTrimmer(replica, RETENTION, InstantSource.system()).run();
+      long left = feedBytes(replica);
+      assertTrue(left <= BYTES && left > BYTES * 3 / 4, left + " bytes");
+    }
+  }
+
+  private static long feedBytes(GroupReplica replica) {
+    try (View view = replica.appliedView()) {
+      List<FeedBatch> rows = view.scan(FeedBatch.after(NAMESPACE, 0), Integer.MAX_VALUE);
+      return rows.stream().mapToLong(FeedBatch::bytes).sum();
+    }
+  }
+}

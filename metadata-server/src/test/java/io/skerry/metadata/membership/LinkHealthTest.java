@@ -1,0 +1,34 @@
+package io.skerry.metadata.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.raft.transport.PeerReachability;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class LinkHealthTest {
+  private static final List<String> ALL = List.of("a", "b", "c");
+  private static final PeerReachability MISSES_B = new PeerReachability(Set.of("c"), Set.of("b"));
+  private static final LinkHealth BROKEN =
+      new LinkHealth(Map.of("a", MISSES_B, "c", new PeerReachability(Set.of("a", "b"), Set.of())));
+
+  @Test
+  void neitherEndOfABrokenLineLeads() {
+    assertEquals(List.of("b"), BROKEN.beyond("a"));
+    assertEquals(List.of("a", "b"), BROKEN.badlyConnected(ALL, ALL));
+  }
+
+  @Test
+  void unlessTheThirdCannot() {
+    assertEquals(List.of("b"), BROKEN.badlyConnected(ALL, List.of("a", "b")));
+  }
+
+  @Test
+  void aDeadServerIsNotHeldAgainstWhoMissesItFirst() {
+    LinkHealth survey =
+        new LinkHealth(Map.of("a", MISSES_B, "c", new PeerReachability(Set.of("a"), Set.of())));
+    assertEquals(List.of("b"), survey.badlyConnected(ALL, ALL));
+  }
+}

@@ -1,0 +1,63 @@
+package io.skerry.metadata.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.model.Namespace;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PreferredLeaderSitesTest {
+  private static Namespace namespace(int group, String home) {
+    Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 1 << 24);
+    return new Namespace(1, "demo", 0, 0, 0, group, policy, new byte[] {1}, 1).withHomeSite(home);
+  }
+
+  @Test
+  void aGroupIsAtHomeWhereMostOfItsNamespacesAre() {
+    List<Namespace> all =
+        List.of(
+            namespace(1, ""),
+            namespace(1, "oslo"),
+            namespace(1, "berlin"),
+            namespace(2, "berlin"),
+            namespace(1, "oslo"),
+            namespace(2, "berlin"),
+            namespace(3, "rome"),
+            namespace(3, "bonn"));
+    assertEquals(Optional.of("oslo"), PreferredLeaderSites.of(1, all));
+    assertEquals(Optional.of("berlin"), PreferredLeaderSites.of(2, all));
+    assertEquals(Optional.of("bonn"), PreferredLeaderSites.of(3, all));
+    assertEquals(Optional.empty(), PreferredLeaderSites.of(4, all));
+  }
+
+  @Test
+  void aServerThatCannotTakeOverIsAskedLessAndLess() {
+    assertEquals(Duration.ofSeconds(20), LeaderEligibility.pauseBeforeHome(1));
+    assertEquals(Duration.ofSeconds(80), LeaderEligibility.pauseBeforeHome(3));
+    assertEquals(Duration.ofMinutes(10), LeaderEligibility.pauseBeforeHome(6));
+    assertEquals(Duration.ofMinutes(10), LeaderEligibility.pauseBeforeHome(Integer.MAX_VALUE));
+  }
+
+  @Test
+  void leadershipGoesHomeButNeverToAServerThatShouldNotLead() {
+    List<String> all = List.of("a:1", "b:1", "c:1");
+    assertEquals(Optional.empty(), LeaderEligibility.successor("a:1", all, Set.of(), Set.of()));
+    assertEquals(
+        Optional.empty(), LeaderEligibility.successor("a:1", all, Set.of(), Set.of("a:1")));
+    assertEquals(
+        Optional.of("c:1"), LeaderEligibility.successor("a:1", all, Set.of(), Set.of("c:1")));
+    assertEquals(
+        Optional.empty(), LeaderEligibility.successor("a:1", all, Set.of("c:1"), Set.of("c:1")));
+    assertEquals(
+        Optional.empty(),
+        LeaderEligibility.successor("a:1", List.of("a:1", "b:1"), Set.of(), Set.of("c:1")));
+    // Who should not lead gives it to anybody who may, at home if that can be.
+    assertEquals(
+        Optional.of("c:1"), LeaderEligibility.successor("a:1", all, Set.of("a:1"), Set.of("c:1")));
+    assertEquals(
+        Optional.of("b:1"), LeaderEligibility.successor("a:1", all, Set.of("a:1"), Set.of("a:1")));
+  }
+}

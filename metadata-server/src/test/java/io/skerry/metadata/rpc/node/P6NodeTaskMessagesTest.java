@@ -1,0 +1,131 @@
+package io.skerry.metadata.rpc.node;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.cluster.Bootstrap;
+import io.skerry.metadata.command.cluster.PauseJob;
+import io.skerry.metadata.group.ImportedNamespaces;
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.SessionLeases;
+import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.raft.GroupSettings;
+import io.skerry.metadata.raft.TestPki;
+import io.skerry.metadata.raft.TestPorts;
+import io.skerry.metadata.raft.View;
+import io.skerry.metadata.raft.transport.RaftTransport;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.security.KeyStoreText;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P6: what the leader tells a node to delete that has a surplus copy, and one of a dead chunk.
+final class P6NodeTaskMessagesTest {
+  private static final String CLUSTER = "skerry-test";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final long SURPLUS = 1;
+  private static final long DEAD = 2;
+
+  /// No member of placement group 1.
+  private static final int NODE = 4;
+
+  private final InstantSource clock = InstantSource.system();
+  @TempDir private Path directory;
+
+  @Test
+  void surplusCopiesStayWhileComparingIsPaused() throws Exception {
+    String self = "127.0.0.1:" + TestPorts.next();
+    try (RaftTransport transport =
+            new RaftTransport(TestPki.shared(CLUSTER).identity(Role.METADATA, "m1"), self);
+        LocalGroups groups = new LocalGroups(lead(0, transport, self), () -> 1, TIMEOUT)) {
+      groups.openUpTo(1, number -> lead(number, transport, self));
+      GroupReplica data = groups.data().getFirst();
+      RootGroupCache rows = new RootGroupCache(groups.root(), clock);
+      done(groups.root(), new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      done(data, Scene.adoption(1));
+      done(data, P6NodeTaskMessagesTest::leaveGarbage);
+      try (AntiEntropyGroups convergences = new AntiEntropyGroups(groups, rows, clock)) {
+        assertEquals(List.of(SURPLUS, DEAD), deletes(of(groups, rows, convergences), data));
+
+        done(groups.root(), new PauseJob(Scene.ADMIN, Job.COMPARE, TIMEOUT, clock.millis()));
+
+        assertEquals(List.of(DEAD), deletes(of(groups, rows, convergences), data));
+      }
+    }
+  }
+
+  private static Outcome leaveGarbage(Overlay state) {
+    state.put(new Chunk(chunk(SURPLUS), Scene.NAMESPACE, 1, 1, 1, 9, 0, 9));
+    state.put(new Garbage(chunk(SURPLUS), 1, 0, List.of(NODE)));
+    state.put(new Garbage(chunk(DEAD), 1, 0, List.of(NODE)));
+    return Outcome.done();
+  }
+
+  private static ChunkId chunk(long counter) {
+    return ChunkId.of(Scene.INCARNATION, 1, counter);
+  }
+
+  private NodeTaskMessages of(
+      LocalGroups groups, RootGroupCache rows, AntiEntropyGroups convergences) {
+    KeyStore master = new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
+    GroupCalls calls = new GroupCalls(Runnable::run, Runnable::run);
+    return new NodeTaskMessages(
+        new RequestResolver(groups, rows, new ImportedNamespaces()),
+        new Mutations(calls, SessionLeases.of(groups, 20_000), clock),
+        new CapabilityIssuer(new KeyRing(master), clock, Scene.INCARNATION, 60_000),
+        CLUSTER,
+        convergences);
+  }
+
+  private static List<Long> deletes(NodeTaskMessages instructions, GroupReplica data) {
+    try (View view = data.appliedView()) {
+      Node node = view.get(Node.key(NODE)).orElseThrow();
+      return instructions.of(view, data, node).getDeleteList().stream()
+          .map(it -> it.getChunk().getLow())
+          .toList();
+    }
+  }
+
+  private GroupReplica lead(int group, RaftTransport transport, String self) {
+    Path dir = directory.resolve("group-" + group);
+    GroupSettings settings =
+        new GroupSettings(group, CLUSTER, 7, dir, self, List.of(self), 300, failure -> {})
+            .withReserve(0, submission -> true);
+    GroupReplica replica = GroupReplica.start(settings, transport);
+    await().atMost(TIMEOUT).until(replica::leading);
+    return replica;
+  }
+
+  private static void done(GroupReplica replica, Command command) throws Exception {
+    Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
+    assertInstanceOf(
+        Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());
+  }
+}

@@ -1,0 +1,63 @@
+package io.skerry.transport.net;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.net.SocketAddress;
+import java.util.Optional;
+
+/// Cancels a stream when it is used on an address that its server's name no longer has. gRPC moves
+/// only new calls, and streams of calls or log entries last for ever.
+record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterceptor {
+  @Override
+  public <Q, R> ClientCall<Q, R> interceptCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    ClientCall<Q, R> call = next.newCall(method, options);
+    return method.getType().clientSendsOneMessage() ? call : new Watched<>(call);
+  }
+
+  private final class Watched<Q, R> extends SimpleForwardingClientCall<Q, R> {
+    private volatile Optional<SocketAddress> remote = Optional.empty();
+    private boolean cancelled;
+
+    Watched(ClientCall<Q, R> call) {
+      super(call);
+    }
+
+    @Override
+    public void start(Listener<R> listener, Metadata headers) {
+      super.start(
+          new SimpleForwardingClientCallListener<>(listener) {
+            @Override
+            public void onHeaders(Metadata answered) {
+              remote = Optional.ofNullable(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+              super.onHeaders(answered);
+            }
+          },
+          headers);
+    }
+
+    @Override
+    public void sendMessage(Q message) {
+      cancelled |= !remote.map(name::leadsTo).orElse(true);
+      if (cancelled) {
+        cancel("the server has another address now", null);
+      } else {
+        super.sendMessage(message);
+      }
+    }
+
+    @Override
+    public void halfClose() {
+      if (!cancelled) {
+        super.halfClose();
+      }
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.skerry.transport.net;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// The connections that have shown no certificate. When they are too many, the address with the
+/// most loses its oldest: so whoever comes has the time for a handshake (ADR 0135).
+final class UnauthenticatedConnectionLimiter {
+  /// So many are borne without asking for the limit, which takes long the first time.
+  private static final int FEW = 64;
+
+  /// Each has memory for a handshake.
+  private static final int MOST = 16_384;
+
+  static final UnauthenticatedConnectionLimiter OF_PROCESS =
+      new UnauthenticatedConnectionLimiter(UnauthenticatedConnectionLimiter::shareOfDescriptors);
+
+  private final LongSupplier allowed;
+  private final Map<InetAddress, Origin> origins = new HashMap<>();
+  private final NavigableSet<Origin> greediest =
+      new TreeSet<>(
+          Comparator.<Origin>comparingInt(it -> -it.connections().size())
+              .thenComparingLong(Origin::arrival));
+  private long arrivals;
+  private int count;
+
+  /// @param connections the oldest first
+  private record Origin(InetAddress address, long arrival, Set<Channel> connections) {}
+
+  UnauthenticatedConnectionLimiter(LongSupplier allowed) {
+    this.allowed = allowed;
+  }
+
+  private static long shareOfDescriptors() {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+        ? Math.min(MOST, unix.getMaxFileDescriptorCount() / 4)
+        : MOST;
+  }
+
+  /// For the pipeline of one connection, before TLS.
+  ChannelHandler watch(InetAddress from) {
+    return new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelActive(ChannelHandlerContext context) {
+        context.fireChannelActive();
+        add(from, context.channel()).ifPresent(UnauthenticatedConnectionLimiter::dismiss);
+      }
+
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object bytes) {
+        context.fireChannelRead(bytes);
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        if (tls != null && tls.handshakeFuture().isSuccess() && tls.engine().getNeedClientAuth()) {
+          remove(from, context.channel());
+          context.pipeline().remove(this);
+        }
+      }
+
+      @Override
+      public void channelInactive(ChannelHandlerContext context) {
+        remove(from, context.channel());
+        context.fireChannelInactive();
+      }
+    };
+  }
+
+  /// Past TLS and HTTP/2, which would wait for the other side.
+  private static void dismiss(Channel connection) {
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    if (first != null) {
+      ChannelFuture unused = first.close();
+    }
+  }
+
+  /// @return the one that has to go
+  private synchronized Optional<Channel> add(InetAddress from, Channel connection) {
+    change(from, all -> all.add(connection));
+    if (count <= FEW || count <= allowed.getAsLong()) {
+      return Optional.empty();
+    }
+    Origin origin = greediest.first();
+    Channel oldest = origin.connections().iterator().next();
+    remove(origin.address(), oldest);
+    return Optional.of(oldest);
+  }
+
+  private void remove(InetAddress from, Channel connection) {
+    change(from, all -> all.remove(connection));
+  }
+
+  private synchronized void change(InetAddress from, Consumer<Set<Channel>> how) {
+    Origin origin =
+        origins.computeIfAbsent(from, any -> new Origin(from, arrivals++, new LinkedHashSet<>()));
+    greediest.remove(origin);
+    count -= origin.connections().size();
+    how.accept(origin.connections());
+    count += origin.connections().size();
+    if (origin.connections().isEmpty()) {
+      origins.remove(from);
+    } else {
+      greediest.add(origin);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.skerry.transport.security;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.Role;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Refuses every call whose caller's certificate does not fit the service. Identity is checked at
+/// each call, not only at the handshake. A service that the table does not name serves nobody.
+public final class AuthorizationInterceptor implements ServerInterceptor {
+  /// The service of Raft traffic, whose methods `metadata.raft.transport` defines by hand.
+  public static final String RAFT_SERVICE = "skerry.raft.v1.RaftTransport";
+
+  private static final Set<Role> ADMINS = Set.of(Role.ADMIN);
+
+  private static final Set<Role> PEOPLE = Set.of(Role.USER, Role.ADMIN);
+
+  /// Workers see of files what a task gives them, and nothing by themselves.
+  private static final Set<Role> CLIENTS = Set.of(Role.USER, Role.ADMIN, Role.WORKER);
+
+  private static final Map<String, Set<Role>> ROLES =
+      Map.ofEntries(
+          Map.entry(RAFT_SERVICE, Set.of(Role.METADATA)),
+          Map.entry("skerry.rpc.v1.CallService", PEOPLE),
+          Map.entry("skerry.rpc.v1.NamespaceService", PEOPLE),
+          Map.entry("skerry.rpc.v1.AttributeService", PEOPLE),
+          Map.entry("skerry.rpc.v1.LockService", PEOPLE),
+          Map.entry("skerry.rpc.v1.FeedService", PEOPLE),
+          Map.entry("skerry.rpc.v1.TrashService", PEOPLE),
+          Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
+          Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
+          Map.entry("skerry.rpc.v1.AccessTokenService", PEOPLE),
+          Map.entry("skerry.rpc.v1.BackupService", ADMINS),
+          Map.entry("skerry.rpc.v1.KeyService", ADMINS),
+          Map.entry("skerry.rpc.v1.TaskService", Set.of(Role.WORKER)),
+          Map.entry(
+              "skerry.rpc.v1.StorageMembershipService",
+              EnumSet.of(Role.STORAGE, Role.WORKER, Role.METADATA)),
+          Map.entry(
+              "skerry.rpc.v1.ChunkService",
+              EnumSet.of(Role.USER, Role.ADMIN, Role.WORKER, Role.STORAGE)));
+
+  private final String cluster;
+
+  public AuthorizationInterceptor(String cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public <A, B> ServerCall.Listener<A> interceptCall(
+      ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
+    Optional<PeerCertificate> certificate = PeerCertificate.of(call.getAttributes());
+    Optional<PeerIdentity> identity = certificate.flatMap(PeerCertificate::identity);
+    if (identity.isEmpty() || !identity.get().cluster().equals(cluster)) {
+      return ErrorTrailer.refuse(
+          call, ErrorCode.UNAUTHENTICATED, "no certificate of cluster " + cluster);
+    }
+    PeerIdentity caller = identity.get();
+    if (certificate.get().lapsed(Instant.now())) {
+      return ErrorTrailer.refuse(
+          call, ErrorCode.UNAUTHENTICATED, "the certificate of " + caller.name() + " has expired");
+    }
+    String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+    Set<Role> allowed = ROLES.getOrDefault(service, Set.of());
+    if (!allowed.contains(caller.role())) {
+      String reason =
+          allowed.equals(ADMINS)
+              ? caller.principal() + " is no administrator of this cluster"
+              : "role %s may not call %s"
+                  .formatted(caller.role().word(), call.getMethodDescriptor().getFullMethodName());
+      return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason);
+    }
+    Context context =
+        Context.current()
+            .withValue(PeerIdentity.CALLER, caller)
+            .withValue(PeerCertificate.SHOWN, certificate.get());
+    return Contexts.interceptCall(context, call, headers, next);
+  }
+}

@@ -1,0 +1,85 @@
+package io.skerry.transport.security;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/// The one key of a process, for TLS as it is. By way of a key store, as TLS libraries do on their
+/// own, it would be encrypted under a password and decrypted again, at the cost of a login: a third
+/// of a second for a process that has just begun.
+final class InMemoryTlsKey extends X509ExtendedKeyManager {
+  private static final String ALIAS = "own";
+
+  private final PrivateKey key;
+  private final Supplier<List<X509Certificate>> chain;
+
+  /// @param chain asked at every handshake
+  InMemoryTlsKey(PrivateKey key, Supplier<List<X509Certificate>> chain) {
+    this.key = key;
+    this.chain = chain;
+  }
+
+  private @Nullable String choose(String... types) {
+    for (String type : types) {
+      // BoringSSL's names of key types say more than the algorithm: EC_EC.
+      if (type.startsWith(key.getAlgorithm())) {
+        return ALIAS;
+      }
+    }
+    return null;
+  }
+
+  private String @Nullable [] all(String type) {
+    return choose(type) == null ? null : new String[] {ALIAS};
+  }
+
+  @Override
+  public String @Nullable [] getClientAliases(String type, Principal @Nullable [] issuers) {
+    return all(type);
+  }
+
+  @Override
+  public String @Nullable [] getServerAliases(String type, Principal @Nullable [] issuers) {
+    return all(type);
+  }
+
+  @Override
+  public @Nullable String chooseClientAlias(
+      String[] types, Principal @Nullable [] issuers, @Nullable Socket socket) {
+    return choose(types);
+  }
+
+  @Override
+  public @Nullable String chooseEngineClientAlias(
+      String[] types, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+    return choose(types);
+  }
+
+  @Override
+  public @Nullable String chooseServerAlias(
+      String type, Principal @Nullable [] issuers, @Nullable Socket socket) {
+    return choose(type);
+  }
+
+  @Override
+  public @Nullable String chooseEngineServerAlias(
+      String type, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+    return choose(type);
+  }
+
+  @Override
+  public X509Certificate @Nullable [] getCertificateChain(String alias) {
+    return alias.equals(ALIAS) ? chain.get().toArray(X509Certificate[]::new) : null;
+  }
+
+  @Override
+  public @Nullable PrivateKey getPrivateKey(String alias) {
+    return alias.equals(ALIAS) ? key : null;
+  }
+}

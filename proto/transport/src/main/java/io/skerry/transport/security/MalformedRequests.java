@@ -1,0 +1,146 @@
+package io.skerry.transport.security;
+
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests that cannot be read with INVALID_ARGUMENT. By itself gRPC tells the caller
+/// nothing and logs a defect of the server, as often as somebody wishes.
+public final class MalformedRequests {
+  private MalformedRequests() {}
+
+  /// The same service, whose callers are told.
+  public static ServerServiceDefinition refused(ServerServiceDefinition service) {
+    ServerServiceDefinition.Builder same =
+        ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
+    service.getMethods().forEach(method -> same.addMethod(refused(method)));
+    return same.build();
+  }
+
+  /// The same method, whose callers are told.
+  public static <Q, R> ServerMethodDefinition<?, R> refused(ServerMethodDefinition<Q, R> method) {
+    MethodDescriptor<Q, R> plain = method.getMethodDescriptor();
+    MethodDescriptor<Request<Q>, R> own =
+        plain.toBuilder(new Reader<>(plain.getRequestMarshaller()), plain.getResponseMarshaller())
+            .build();
+    return ServerMethodDefinition.create(
+        own,
+        (call, headers) -> {
+          OneClose<Q, R> once = new OneClose<>(call, plain);
+          return new Requests<>(once, method.getServerCallHandler().startCall(once, headers));
+        });
+  }
+
+  /// The request in what an interceptor of the server is handed; empty if it cannot be read.
+  public static Optional<?> request(Object arrived) {
+    return arrived instanceof Request<?> wrapped ? wrapped.message() : Optional.of(arrived);
+  }
+
+  /// What came, or why it cannot be read.
+  private record Request<Q>(Optional<Q> message, String failure) {}
+
+  private record Reader<Q>(MethodDescriptor.Marshaller<Q> plain)
+      implements MethodDescriptor.Marshaller<Request<Q>> {
+    @Override
+    public InputStream stream(Request<Q> request) {
+      return plain.stream(request.message().orElseThrow());
+    }
+
+    @Override
+    public Request<Q> parse(InputStream stream) {
+      try {
+        return new Request<>(Optional.of(plain.parse(stream)), "");
+      } catch (StatusRuntimeException e) {
+        return new Request<>(
+            Optional.empty(), Objects.requireNonNullElse(e.getStatus().getDescription(), ""));
+      }
+    }
+  }
+
+  private static final class Requests<Q, R>
+      extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Request<Q>> {
+    private final OneClose<Q, R> call;
+    private final ServerCall.Listener<Q> listener;
+
+    /// The caller has his answer, and gates count the call as over: nothing may be done for it.
+    private boolean refused;
+
+    @SuppressWarnings("unchecked") // requests are the only events with a type, and go another way
+    Requests(OneClose<Q, R> call, ServerCall.Listener<Q> listener) {
+      super((ServerCall.Listener<Request<Q>>) (ServerCall.Listener<?>) listener);
+      this.call = call;
+      this.listener = listener;
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (!refused) {
+        super.onHalfClose();
+      }
+    }
+
+    @Override
+    public void onMessage(Request<Q> request) {
+      if (refused) {
+        return;
+      }
+      if (request.message().isPresent()) {
+        listener.onMessage(request.message().get());
+        return;
+      }
+      refused = true;
+      StatusRuntimeException response =
+          ErrorTrailer.exception(
+              ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + request.failure());
+      @Nullable Metadata trailers = response.getTrailers();
+      call.close(response.getStatus(), trailers == null ? new Metadata() : trailers);
+      listener.onCancel(); // frees what it has begun
+    }
+  }
+
+  /// The call as its handler knows it. Either of them may end it; what comes from the other one
+  /// afterwards is dropped, as if the caller had gone.
+  private static final class OneClose<Q, R>
+      extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+    private final MethodDescriptor<Q, R> method;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    @SuppressWarnings("unchecked") // a call takes no requests itself
+    OneClose(ServerCall<Request<Q>, R> call, MethodDescriptor<Q, R> method) {
+      super((ServerCall<Q, R>) (ServerCall<?, R>) call);
+      this.method = method;
+    }
+
+    @Override
+    public void sendMessage(R message) {
+      if (!closed.get()) {
+        super.sendMessage(message);
+      }
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (closed.compareAndSet(false, true)) {
+        super.close(status, trailers);
+      }
+    }
+
+    @Override
+    public MethodDescriptor<Q, R> getMethodDescriptor() {
+      return method;
+    }
+  }
+}

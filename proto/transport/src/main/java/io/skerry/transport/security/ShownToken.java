@@ -1,8 +1,0 @@
-package io.skerry.transport.security;
-
-import io.skerry.proto.types.TokenScope;
-
-/// The access token that a certificate was given for.
-///
-/// @param id names it; no secret
-public record ShownToken(String id, TokenScope scope) {}

@@ -1,0 +1,132 @@
+package io.skerry.storage.chunk;
+
+import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// Checks one chunk as its blocks arrive: their order, sizes and checksums, and at the end the
+/// whole. Keeps no bytes. What a compressed block holds only its writer knows: of a chunk with one
+/// the length is what its sender says, if so many bytes can be in its blocks.
+public final class IncomingChunkValidator {
+  private final int blockBytes;
+  private final CRC32C whole = new CRC32C();
+  private int blocks;
+  private int plainBytes;
+  private int lastPlainBytes;
+  private boolean complete;
+  private boolean compressed;
+
+  /// @throws ChunkRefusedException INVALID_ARGUMENT if no chunk has blocks of this size
+  public IncomingChunkValidator(int blockBytes) {
+    if (blockBytes < BlockLayout.MIN_BLOCK_BYTES || blockBytes > BlockLayout.MAX_BLOCK_BYTES) {
+      throw invalid(
+          "block size "
+              + Integer.toUnsignedString(blockBytes)
+              + " is not between "
+              + BlockLayout.MIN_BLOCK_BYTES
+              + " and "
+              + BlockLayout.MAX_BLOCK_BYTES);
+    }
+    this.blockBytes = blockBytes;
+  }
+
+  /// The verified blocks of the next run.
+  ///
+  /// @throws ChunkRefusedException if the run is not the next one or damaged
+  public List<EncryptedBlock> accept(EncryptedRun run) {
+    if (run.firstBlock() != blocks) {
+      throw invalid("block " + run.firstBlock() + " arrived where block " + blocks + " is due");
+    }
+    ByteBuffer payload = run.payload().duplicate();
+    List<Integer> lengths = run.lengths().isEmpty() ? uncompressed(run) : measured(run);
+    List<EncryptedBlock> accepted = new ArrayList<>(lengths.size());
+    for (int i = 0; i < lengths.size(); i++) {
+      int bytes = lengths.get(i);
+      ByteBuffer encrypted = payload.slice(payload.position(), bytes);
+      payload.position(payload.position() + bytes);
+      accepted.add(accept(encrypted, run.checksums().get(i)));
+    }
+    complete = run.lengths().isEmpty() && lastPlainBytes < blockBytes;
+    return accepted;
+  }
+
+  /// Sealed bytes of each block of a run that says nothing of them.
+  private List<Integer> uncompressed(EncryptedRun run) {
+    int encryptedBytes = blockBytes + BlockLayout.TAG_BYTES;
+    int count = run.checksums().size();
+    int bytes = run.payload().remaining();
+    long atMost = (long) count * encryptedBytes;
+    if (count == 0 || bytes > atMost || bytes <= atMost - encryptedBytes) {
+      throw invalid(bytes + " bytes are not " + count + " sealed blocks");
+    }
+    List<Integer> lengths = new ArrayList<>(Collections.nCopies(count, encryptedBytes));
+    lengths.set(count - 1, (int) (bytes - (atMost - encryptedBytes)));
+    return lengths;
+  }
+
+  /// The same of a run in which a block was compressed.
+  private List<Integer> measured(EncryptedRun run) {
+    long sum = 0;
+    for (int length : run.lengths()) {
+      if (!BlockLayout.possible(length, blockBytes)) {
+        throw invalid("no sealed block has " + Integer.toUnsignedString(length) + " bytes");
+      }
+      sum += length;
+    }
+    if (run.lengths().size() != run.checksums().size() || sum != run.payload().remaining()) {
+      throw invalid(run.payload().remaining() + " bytes are not the blocks that were announced");
+    }
+    compressed = true;
+    return run.lengths();
+  }
+
+  private EncryptedBlock accept(ByteBuffer encrypted, int checksum) {
+    int plain = encrypted.remaining() - BlockLayout.TAG_BYTES;
+    if (complete) {
+      throw invalid("block " + blocks + " follows a short block");
+    }
+    if (plain <= 0) {
+      throw invalid("block " + blocks + " is shorter than its tag");
+    }
+    if ((long) blocks * blockBytes + plain > BlockLayout.MAX_CHUNK_BYTES) {
+      throw invalid("the chunk is longer than " + BlockLayout.MAX_CHUNK_BYTES + " bytes");
+    }
+    if (Checksums.of(encrypted) != checksum) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHECKSUM_MISMATCH, "block " + blocks + " does not match its checksum");
+    }
+    whole.update(encrypted.duplicate());
+    lastPlainBytes = plain;
+    plainBytes += plain;
+    return new EncryptedBlock(blocks++, checksum, encrypted);
+  }
+
+  /// Checks the whole chunk against what its sender says it sent.
+  ///
+  /// @throws ChunkRefusedException if it differs
+  public void finish(int length, int checksum) {
+    if (!possible(length)) {
+      throw invalid(
+          "the chunk has " + plainBytes + " bytes, not " + Integer.toUnsignedString(length));
+    }
+    if ((int) whole.getValue() != checksum) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHECKSUM_MISMATCH, "the chunk does not match its checksum");
+    }
+  }
+
+  private boolean possible(int length) {
+    return compressed
+        ? BlockLayout.blocks(length, blockBytes) == blocks
+            && lastPlainBytes <= BlockLayout.plainBytes(length, blockBytes, blocks - 1)
+        : length == plainBytes;
+  }
+
+  private static ChunkRefusedException invalid(String message) {
+    return new ChunkRefusedException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+}

@@ -1,0 +1,58 @@
+package io.skerry.storage.disks;
+
+import io.skerry.proto.types.ChunkDigest;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.storage.chunk.ChunkInventory;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRecord;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// What several disks hold together. Their moments differ a little, which nobody can tell: a chunk
+/// never moves from one to another.
+///
+/// @param distinct whether no chunk lies on two of them; totals mean nothing otherwise
+record CombinedInventory(List<ChunkInventory> parts, boolean distinct) implements ChunkInventory {
+  @Override
+  public boolean counted() {
+    return distinct && parts.stream().allMatch(ChunkInventory::counted);
+  }
+
+  @Override
+  public ChunkDigest total(int pg, int group) {
+    return parts.stream()
+        .map(part -> part.total(pg, group))
+        .reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
+  }
+
+  @Override
+  public List<Integer> placementGroups(int group) {
+    return parts.stream()
+        .flatMap(part -> part.placementGroups(group).stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Optional<ChunkRecord> find(ChunkKey key) {
+    return parts.stream().flatMap(part -> part.find(key).stream()).findFirst();
+  }
+
+  /// Ends where the first of the disks has stopped looking, or where the page is full.
+  @Override
+  public Page range(int pg, int group, ChunkId from, ChunkId to, int maxRows) {
+    NavigableMap<ChunkId, ChunkRecord> found = new TreeMap<>();
+    ChunkId end = to;
+    for (ChunkInventory part : parts) {
+      Page page = part.range(pg, group, from, end, maxRows);
+      page.chunks().forEach(chunk -> found.put(chunk.key().chunk(), chunk));
+      end = page.until().orElse(end);
+      end = found.headMap(end).keySet().stream().skip(maxRows).findFirst().orElse(end);
+    }
+    return new Page(
+        List.copyOf(found.headMap(end).values()), Optional.of(end).filter(id -> !id.equals(to)));
+  }
+}

@@ -1,0 +1,238 @@
+package io.skerry.storage.heartbeat;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.skerry.proto.types.ChunkId;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRecord;
+import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.DiskSpace;
+import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.chunk.ReplicationTask;
+import io.skerry.storage.scrub.CorruptReplicas;
+import io.skerry.storage.traffic.TrafficCounters;
+import io.skerry.storage.transfer.ChunkFetcher;
+import io.skerry.transport.net.HeapBudget;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out instructions on a few threads. What finds the queue full is dropped: the leader
+/// repeats every instruction until it is told the result.
+public final class TaskExecutor implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(TaskExecutor.class);
+
+  /// At work, on a node with no more disks than this.
+  private static final int FETCHES = 2;
+
+  /// Each may hold 6 MiB outside the heap, where there is as much room as in it.
+  private static final int MAX_FETCHES = Math.clamp(HeapBudget.bytes() / (30 << 20), FETCHES, 32);
+
+  /// Small chunks cost waiting, for the source and for the disk, and share a synced write.
+  private static final int SMALL_FETCHES = 8;
+
+  private static final int MAX_SMALL_FETCHES = 64;
+  private static final int SMALL_BYTES = 128 << 10;
+  private static final int MAX_DELETES_WAITING = 4_096;
+
+  /// Deletions that wait for the disk together: enough to share a synced write, and few enough that
+  /// writers find room beside them.
+  private static final int MAX_DELETES_AT_DISK = 256;
+
+  private static final long STOP_SECONDS = 5;
+
+  private final ChunkStore store;
+  private final ChunkFetcher fetcher;
+  private final MembershipView membership;
+  private final Supplier<DiskSpace> space;
+  private final TrafficCounters counters;
+  private final CorruptReplicas damaged;
+  private final FetchRateLimiter rate;
+  private final FetchQueue fetches;
+  private final FetchQueue smallFetches =
+      new FetchQueue("fetch-small", new FetchConcurrency(SMALL_FETCHES, MAX_SMALL_FETCHES));
+  private final ThreadPoolExecutor deletes = deleter();
+  private final Semaphore atDisk = new Semaphore(MAX_DELETES_AT_DISK);
+  private final Set<ChunkId> underWay = ConcurrentHashMap.newKeySet();
+
+  /// The last word on fetches that wait: sources die and capabilities end meanwhile.
+  private final Map<ChunkId, ReplicationTask> waiting = new ConcurrentHashMap<>();
+
+  /// @param bytesPerSecond 0: as fast as it goes
+  /// @param disks of the node
+  public record FetchLimits(long bytesPerSecond, int disks) {}
+
+  public TaskExecutor(
+      ChunkStore store,
+      ChunkFetcher fetcher,
+      MembershipView membership,
+      Supplier<DiskSpace> space,
+      TrafficCounters counters,
+      CorruptReplicas damaged,
+      FetchLimits limits) {
+    this.rate = new FetchRateLimiter(limits.bytesPerSecond());
+    this.fetches =
+        new FetchQueue(
+            "fetch", new FetchConcurrency(Math.max(FETCHES, limits.disks()), MAX_FETCHES));
+    this.store = store;
+    this.fetcher = fetcher;
+    this.membership = membership;
+    this.space = space;
+    this.counters = counters;
+    this.damaged = damaged;
+  }
+
+  private static ThreadPoolExecutor deleter() {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_DELETES_WAITING),
+            Thread.ofPlatform().name("delete-", 0).factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /// Deletes a chunk; it is in the results when it is gone.
+  void delete(ChunkKey key, TaskResults results) {
+    if (!underWay.add(key.chunk())) {
+      return;
+    }
+    try {
+      deletes.execute(() -> runDelete(key, results));
+    } catch (RejectedExecutionException e) {
+      underWay.remove(key.chunk()); // full or stopping: the instruction comes again
+    }
+  }
+
+  /// Fetches a chunk; its receipt is in the results when it is here. Nothing can be done for a
+  /// damaged copy while nobody has a good one.
+  void fetch(ReplicationTask order, TaskResults results) {
+    boolean nowhere = order.sources().isEmpty() && order.rebuild().isEmpty();
+    if (order.replace() && nowhere && damaged.known(order.key())) {
+      return;
+    }
+    ChunkId chunk = order.key().chunk();
+    if (waiting.replace(chunk, order) != null || !underWay.add(chunk)) {
+      return;
+    }
+    waiting.put(chunk, order);
+    FetchQueue lane = order.length() <= SMALL_BYTES ? smallFetches : fetches;
+    if (!lane.offer(() -> runFetch(requireNonNullElse(waiting.remove(chunk), order), results))) {
+      waiting.remove(chunk);
+      underWay.remove(chunk);
+    }
+  }
+
+  private void runDelete(ChunkKey key, TaskResults results) {
+    try {
+      atDisk.acquire();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // stopping: the instruction comes again
+      underWay.remove(key.chunk());
+      return;
+    }
+    try {
+      var _ = store.delete(key).whenComplete((done, failure) -> deleted(key, results, failure));
+    } catch (RuntimeException e) {
+      deleted(key, results, e);
+    }
+  }
+
+  private void deleted(ChunkKey key, TaskResults results, @Nullable Throwable failure) {
+    atDisk.release();
+    if (failure == null) {
+      counters.chunksDeleted().increment();
+      damaged.gone(key);
+      results.add(key.chunk(), new TaskResults.Deleted());
+    } else {
+      failed(key, results, "delete", failure);
+    }
+    underWay.remove(key.chunk());
+  }
+
+  private long runFetch(ReplicationTask order, TaskResults results) {
+    long lineNanos = 0;
+    long bytes = 0;
+    try {
+      boolean here = fetcher.occupied(order);
+      if (!here && !space.get().accepting()) {
+        return 0; // heartbeats tell of a full disk; what is here is still confirmed or replaced
+      }
+      ChunkFetcher.Fetched fetched = fetcher.fetch(order);
+      ChunkRecord chunk = fetched.chunk();
+      lineNanos = fetched.lineNanos();
+      bytes = here && !order.replace() ? 0 : order.length();
+      damaged.gone(order.key());
+      membership
+          .serving()
+          .ifPresent(
+              member ->
+                  results.add(
+                      order.key().chunk(),
+                      new TaskResults.Fetched(member.receipt(chunk, order.epoch()))));
+    } catch (RuntimeException e) {
+      failed(order.key(), results, "fetch", e);
+    } finally {
+      underWay.remove(order.key().chunk());
+    }
+    rate.pay(bytes);
+    return lineNanos;
+  }
+
+  private static void failed(ChunkKey key, TaskResults results, String task, Throwable failure) {
+    String reason = String.valueOf(failure.getMessage());
+    log.atWarn()
+        .addKeyValue("task", task)
+        .addKeyValue("chunk", key)
+        .addKeyValue("why", reason)
+        .log("task-failed");
+    results.add(key.chunk(), new TaskResults.Failed(reason));
+  }
+
+  ChunkStore store() {
+    return store;
+  }
+
+  CorruptReplicas damaged() {
+    return damaged;
+  }
+
+  /// Instructions that wait or run.
+  public int queued() {
+    return underWay.size();
+  }
+
+  /// Fetches that run.
+  public int fetching() {
+    return fetches.running() + smallFetches.running();
+  }
+
+  @Override
+  public void close() {
+    fetches.stop();
+    smallFetches.stop();
+    deletes.shutdownNow();
+    try {
+      boolean ended = fetches.awaitEnd(STOP_SECONDS);
+      ended &= smallFetches.awaitEnd(STOP_SECONDS);
+      ended &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      if (!ended) {
+        log.warn("tasks-left-running");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.skerry.storage.store;
+
+import io.skerry.proto.types.ChunkDigest;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.storage.chunk.ChunkInventory;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRecord;
+import io.skerry.storage.store.ChunkTotals.Part;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+
+/// The rows of one snapshot and the totals of the same moment.
+final class RocksInventory implements ChunkInventory {
+  private final ChunkDatabase database;
+  private final Snapshot snapshot;
+  private final Map<Part, ChunkDigest> totals;
+  private final boolean counted;
+
+  private RocksInventory(
+      ChunkDatabase database, Snapshot snapshot, Map<Part, ChunkDigest> totals, boolean counted) {
+    this.database = database;
+    this.snapshot = snapshot;
+    this.totals = totals;
+    this.counted = counted;
+  }
+
+  /// Answers a question from this moment.
+  static <T> T look(
+      ChunkDatabase database, ChunkTotals totals, Function<ChunkInventory, T> question) {
+    RocksInventory held =
+        database.use(
+            handles -> {
+              totals.lock();
+              try {
+                return new RocksInventory(
+                    database, handles.db().getSnapshot(), totals.copy(), totals.known());
+              } finally {
+                totals.unlock();
+              }
+            });
+    try {
+      return question.apply(held);
+    } finally {
+      database.release(held.snapshot);
+    }
+  }
+
+  @Override
+  public boolean counted() {
+    return counted;
+  }
+
+  @Override
+  public ChunkDigest total(int pg, int group) {
+    return totals.getOrDefault(new Part(pg, group), ChunkDigest.EMPTY);
+  }
+
+  @Override
+  public List<Integer> placementGroups(int group) {
+    return totals.keySet().stream()
+        .filter(part -> part.group() == group)
+        .map(Part::pg)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Optional<ChunkRecord> find(ChunkKey key) {
+    byte[] row = ChunkKeys.row(key);
+    return database.readList(
+        handles -> {
+          try (ReadOptions options = new ReadOptions()) {
+            byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
+            return value == null ? Optional.empty() : ChunkRowCodec.readable(row, value);
+          }
+        });
+  }
+
+  @Override
+  public Page range(int pg, int group, ChunkId from, ChunkId to, int maxRows) {
+    return database.readList(handles -> range(handles, new Part(pg, group), from, to, maxRows));
+  }
+
+  private Page range(
+      ChunkDatabase.Handles handles, Part part, ChunkId from, ChunkId to, int maxRows)
+      throws RocksDBException {
+    int pg = part.pg();
+    int group = part.group();
+    List<ChunkRecord> chunks = new ArrayList<>();
+    // The bound is for RocksDB: without it, looking for the next row behind the last one steps over
+    // everything that was ever deleted behind it.
+    try (Slice end = new Slice(ChunkKeys.row(new ChunkKey(pg, to)));
+        ReadOptions bounded = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(end);
+        RocksIterator rows = handles.db().newIterator(handles.chunks(), bounded)) {
+      rows.seek(ChunkKeys.row(new ChunkKey(pg, from)));
+      for (int seen = 0; rows.isValid(); seen++) {
+        ChunkKey key = ChunkKeys.of(rows.key());
+        if (seen == maxRows) {
+          return new Page(chunks, Optional.of(key.chunk()));
+        }
+        if (key.chunk().group() == group) {
+          ChunkRowCodec.readable(rows.key(), rows.value()).ifPresent(chunks::add);
+          rows.next();
+        } else {
+          rows.seek(ChunkKeys.row(new ChunkKey(pg, nextOf(key.chunk(), group))));
+        }
+      }
+      rows.status();
+      return new Page(chunks, Optional.empty());
+    }
+  }
+
+  /// The first id behind this one, which is of another group, that can be of the group: ids sort by
+  /// incarnation first.
+  private static ChunkId nextOf(ChunkId chunk, int group) {
+    long incarnation = chunk.incarnation() + (chunk.group() < group ? 0 : 1);
+    return new ChunkId(incarnation << 16 | group, 0);
+  }
+}

@@ -1,0 +1,112 @@
+package io.skerry.storage.transfer;
+
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.StripeRow;
+import io.skerry.storage.chunk.Checksums;
+import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.EncryptedRun;
+import io.skerry.storage.chunk.IncomingChunkValidator;
+import io.skerry.storage.chunk.ReplicationTask;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes a fragment that nobody has any more of others of the same chunk, row by row.
+final class ShardRebuilder {
+  private final PeerChannels channels;
+  private final StalledStreamMonitor stalls;
+
+  ShardRebuilder(PeerChannels channels, StalledStreamMonitor stalls) {
+    this.channels = channels;
+    this.stalls = stalls;
+  }
+
+  /// A whole fragment, in memory: at most half a chunk.
+  record Made(int blockBytes, List<EncryptedBlock> blocks) {}
+
+  /// The fragment exactly as the order describes it. Another one that cannot be read is left out,
+  /// as long as there are enough.
+  ///
+  /// @throws ChunkRefusedException if there are not
+  Made make(ReplicationTask order, ReplicationTask.Rebuild from) {
+    int needed = from.coding().data();
+    List<ReplicationTask.Fragment> left =
+        channels.silent().last(from.shards(), it -> it.order().sources().getFirst().name());
+    List<String> reasons = new ArrayList<>();
+    while (left.size() >= needed) {
+      List<ShardReader> streams =
+          left.stream()
+              .limit(needed)
+              .map(shard -> new ShardReader(shard, channels, stalls))
+              .toList();
+      try {
+        return made(order, from, streams);
+      } catch (RuntimeException e) {
+        ShardReader failed =
+            streams.stream().filter(ShardReader::failed).findFirst().orElseThrow(() -> e);
+        left.remove(failed.shard());
+        failed.shard().elsewhere().ifPresent(left::add);
+        reasons.add("fragment " + failed.shard().number() + ": " + ErrorTrailer.reason(e));
+      } finally {
+        streams.forEach(ShardReader::close);
+      }
+    }
+    throw new ChunkRefusedException(
+        ErrorCode.CHUNK_NOT_FOUND,
+        "%s can be made of %d fragments, and %d can be read: %s"
+            .formatted(order.key(), needed, left.size(), reasons));
+  }
+
+  private static Made made(
+      ReplicationTask order, ReplicationTask.Rebuild from, List<ShardReader> streams) {
+    int[] present = streams.stream().mapToInt(stream -> stream.shard().number()).toArray();
+    StripeRow row = new StripeRow(from.coding(), from.wanted(), present);
+    List<EncryptedBlock> blocks = new ArrayList<>();
+    ByteBuffer[] parts = parts(streams);
+    while (hasBytes(parts)) {
+      Optional<ByteBuffer> block = block(row, parts);
+      block.ifPresent(it -> blocks.add(new EncryptedBlock(blocks.size(), Checksums.of(it), it)));
+      parts = parts(streams);
+    }
+    int blockBytes = streams.get(0).blockBytes();
+    verify(order, blockBytes, blocks);
+    return new Made(blockBytes, blocks);
+  }
+
+  private static ByteBuffer[] parts(List<ShardReader> streams) {
+    return streams.stream().map(ShardReader::next).toArray(ByteBuffer[]::new);
+  }
+
+  private static boolean hasBytes(ByteBuffer... parts) {
+    for (ByteBuffer part : parts) {
+      if (part.hasRemaining()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Optional<ByteBuffer> block(StripeRow row, ByteBuffer... parts) {
+    try {
+      return row.block(parts).map(ByteBuffer::wrap);
+    } catch (IllegalArgumentException e) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHECKSUM_MISMATCH, "the fragments do not belong together", e);
+    }
+  }
+
+  private static void verify(ReplicationTask order, int blockBytes, List<EncryptedBlock> blocks) {
+    IncomingChunkValidator assembly = new IncomingChunkValidator(blockBytes);
+    for (EncryptedBlock block : blocks) {
+      List<Integer> length = List.of(block.bytes().remaining());
+      var _ =
+          assembly.accept(
+              new EncryptedRun(block.number(), List.of(block.checksum()), length, block.bytes()));
+    }
+    assembly.finish(order.length(), order.checksum());
+  }
+}

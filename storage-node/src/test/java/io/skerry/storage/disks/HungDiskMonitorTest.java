@@ -1,0 +1,95 @@
+package io.skerry.storage.disks;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.store.DataDirectory;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Who is blamed when calls hang, round by round.
+@Timeout(120)
+class HungDiskMonitorTest {
+  private static final int TIMEOUT = 6;
+
+  @TempDir Path dir;
+  private final List<Disk> disks = new ArrayList<>();
+  private final CompletableFuture<Boolean> back = new CompletableFuture<>();
+  private final HungDiskMonitor watch = new HungDiskMonitor(disks, TIMEOUT);
+
+  @BeforeEach
+  void open() throws StartRefusedException {
+    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(), 0, 1, TIMEOUT, false);
+    for (String name : List.of("a", "b")) {
+      disks.add(
+          Disk.of(DataDirectory.open(dir.resolve(name), "c1", "s1", Clock.systemUTC()), spec));
+      disks.getLast().store().isolate(2);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    back.complete(true);
+    disks.forEach(disk -> disk.data().close());
+  }
+
+  private CompletableFuture<Boolean> hang(Disk disk) {
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> caller =
+        CompletableFuture.supplyAsync(
+            () -> disk.store().calls().call(() -> begun.complete(true) && back.join()),
+            Thread.ofPlatform()::start);
+    assertTrue(begun.join());
+    return caller;
+  }
+
+  @Test
+  void callersOfADiskThatHangsAloneAreLetGo() {
+    Disk bad = disks.getFirst();
+    CompletableFuture<Boolean> caller = hang(bad);
+    IntStream.range(0, TIMEOUT).forEach(round -> watch.round());
+    assertFalse(bad.failed());
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              watch.round();
+              return bad.failed();
+            });
+
+    assertInstanceOf(
+        ChunkRefusedException.class,
+        assertThrows(CompletionException.class, caller::join).getCause());
+    assertThrows(ChunkRefusedException.class, () -> bad.store().find(ChunkKey.BEFORE_ALL));
+    assertFalse(disks.getLast().failed());
+  }
+
+  @Test
+  void disksThatHangTogetherAreWaitedFor() {
+    List<CompletableFuture<Boolean>> callers = disks.stream().map(this::hang).toList();
+
+    IntStream.range(0, 100 * TIMEOUT).forEach(round -> watch.round());
+    back.complete(true);
+
+    callers.forEach(caller -> assertTrue(caller.join()));
+    assertFalse(disks.stream().anyMatch(Disk::failed));
+  }
+}
